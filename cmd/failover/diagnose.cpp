@@ -50,7 +50,7 @@ std::optional<logs::Time> time_of(char const* option, std::string const& text, C
     return std::chrono::floor<std::chrono::microseconds>(*time);
 }
 
-using Containers = std::map<std::string, runner::Container>;
+using Containers = std::map<std::string, runner::Supervision>;
 
 /// Kubernetes keeps the logs of a pod's current and previous container only.
 void warn_of_restarts(Context& context, runner::Runner& runner, Containers const& containers)
@@ -197,7 +197,11 @@ ExitCode diagnose(Context& context, DiagnoseOptions const& options)
     };
     auto const orchestrated =
         runner ? orchestrator_facts(context, orchestrator::Depth::containers) : orchestrator::Facts{};
-    auto const& containers = orchestrated.containers;
+    Containers containers;
+    for (auto const& [node, container] : orchestrated.containers) {
+        containers[node] = runner->status(node, context.deadline(base::milliseconds::max()), context.stop)
+                               .supervision.value_or(runner::Supervision{});
+    }
     auto diagnosis = diagnose(runner ? fetched_logs(*runner, names, containers, {}) : named_logs(options));
     if (runner && wanted.since && lacks_older(diagnosis, *wanted.since)) {
         // Rotated by logrotate, and by RabbitMQ itself.

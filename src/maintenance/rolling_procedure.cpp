@@ -182,25 +182,40 @@ private:
         return procedure::Wait{why.node, fmt::format("{}: {}", why.node, why.reason)};
     }
 
-    /// A node that was started, and whose process has ended since.
+    /// A node that was started, and whose process has ended since, or fails whenever it is restarted.
     bool is_gone(std::string const& node)
     {
         if (!m_facts.stopped.contains(node)) {
             return false;
         }
-        m_missed = has_process(node) ? 0 : m_missed + 1;
+        auto const status = m_world.runner.status(node, m_world.clock.now() + k_stop_time, m_world.stop);
+        m_crashes = status.supervision && m_watches[node].has_crashed(*status.supervision);
+        if (m_crashes) {
+            auto const decision = recovery_of(node);
+            return !std::holds_alternative<procedure::Wait>(decision) && !std::holds_alternative<procedure::Done>(decision);
+        }
+        bool const is_due = status.supervision && status.supervision->backing_off;
+        m_missed = status.process != ProcessState::stopped || is_due ? 0 : m_missed + 1;
         return m_missed >= k_looks_until_gone;
+    }
+
+    /// What a recovery would make of a node that it had started.
+    procedure::Decision recovery_of(std::string const& node) const
+    {
+        auto facts =
+            recover::look_at_all(m_world.runner, names(), m_world.clock.now() + 1min, m_world.clock, m_world.stop);
+        auto& started = facts.node(node);
+        started.crash_loop = started.crash_loop || (m_crashes && !started.serves);
+        recover::Tried tried;
+        auto const booted = m_booted.find(node);
+        tried.add("start", node, booted == m_booted.end() ? std::nullopt : booted->second);
+        return recover::step_for_node(facts, node, tried);
     }
 
     /// What its own host tells, in the words of a recovery.
     Stuck why_not_back(Stuck why) const
     {
-        auto const facts =
-            recover::look_at_all(m_world.runner, names(), m_world.clock.now() + 1min, m_world.clock, m_world.stop);
-        recover::Tried tried;
-        auto const booted = m_booted.find(why.node);
-        tried.add("start", why.node, booted == m_booted.end() ? std::nullopt : booted->second);
-        auto const decision = recover::step_for_node(facts, why.node, tried);
+        auto const decision = recovery_of(why.node);
         if (auto const* const stuck = std::get_if<Stuck>(&decision)) {
             why.reason = fmt::format("it does not come back: {}", stuck->reason);
             why.remedy = stuck->remedy;
@@ -357,8 +372,9 @@ private:
     {
         std::optional<Stuck> failed;
         if (m_world.runner.places(node).platform == runner::Platform::host) { // to tell this boot from the last one
-            m_booted[node] =
-                recover::look_at(m_world.runner, node, m_world.clock.now() + 1min, m_world.stop).life.booted;
+            auto const before = recover::look_at(m_world.runner, node, m_world.clock.now() + 1min, m_world.stop);
+            m_booted[node] = before.life.booted;
+            m_watches[node] = runner::CrashWatch(before.supervision.value_or(runner::Supervision{}).run);
         }
         if (m_rolling.hook) {
             m_rolling.note(node + ": running the hook");
@@ -405,7 +421,9 @@ private:
     std::map<std::string, std::optional<logs::Time>> m_booted; ///< when each node had booted before it was stopped
     std::string m_held;                                        ///< the node that is waited for
     base::TimePoint m_held_since{};
-    int m_missed = 0; ///< looks in a row that saw no process of it
+    int m_missed = 0;       ///< looks in a row that saw no process of it
+    bool m_crashes = false; ///< it is in a crash loop
+    std::map<std::string, runner::CrashWatch> m_watches;
 };
 
 } // namespace

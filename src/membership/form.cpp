@@ -122,7 +122,7 @@ std::optional<Step> settings_step(FormFacts const& facts, Blueprint const& clust
                                        : "its settings differ",
               .loss = loss_by_restart(facts, node, tried),
               .commands = {}};
-    if (node.process != ProcessState::stopped) {
+    if (node.is_active()) {
         step.commands.push_back({node.name, Act::stop}); // its tools need the cookie that it was started with
     }
     if (auto const& first = first_member(facts, cluster);

@@ -66,7 +66,7 @@ public:
                   .settings = read_host_file(m_world.runner, name, m_node.places.settings, m_deadline, m_world.stop),
                   .plugins = {},
                   .holdings = {},
-                  .autostart = m_world.runner.autostart(name, m_deadline, m_world.stop)};
+                  .autostart = m_node.supervision ? m_node.supervision->autostart : std::nullopt};
         if (plugins != old.plugins.end()) {
             host.plugins = plugins->second;
         } else if (m_node.serves) {

@@ -59,7 +59,7 @@ std::optional<Step> cookie_step(Facts const& facts, Node const& node)
               .commands = {}};
     // One that its peers see running was started with theirs: only its own tools cannot reach it.
     bool const seen = facts.is_seen_running(node.name);
-    if (node.process != ProcessState::stopped && !seen) {
+    if (node.is_active() && !seen) {
         step.commands.push_back({node.name, Act::stop});
     }
     bool const offline = node.process == ProcessState::stopped || !seen;

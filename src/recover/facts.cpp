@@ -17,6 +17,11 @@ bool Node::needs_cookie_of(Node const& peer) const
     return !peer.cookie.empty() && (cookie.empty() ? makes_one : cookie != peer.cookie);
 }
 
+bool Node::is_backing_off() const
+{
+    return supervision && supervision->backing_off && places.platform != runner::Platform::kubernetes;
+}
+
 bool Node::uses_khepri() const
 {
     auto const flag = feature_flags.find("khepri_db");

@@ -48,8 +48,8 @@ struct Node {
     /// Why its own tools tell nothing of it; empty: they do, or were not asked.
     std::string no_answer;
     std::string no_log;     ///< why its log cannot be read; empty: it can
-    std::string output{};   ///< the end of the file that last_words are from, with the times of its lines
-    std::string last_words; ///< of what it said outside its log, when that is kept and it does not run
+    std::string output{};   ///< of its last start, outside its log; read when that may have failed
+    std::string last_words; ///< of that output
     std::string cookie;     ///< a secret; empty: could not be read
     /// Nodes that ran when it last saw its cluster change, itself included. Those are the ones that may have stopped
     /// after it. Nothing: it has no database, or one (Khepri) that does not need to know.
@@ -59,7 +59,8 @@ struct Node {
     std::vector<std::string> partitioned_from;  ///< the nodes that it reports a partition from; when it serves
     std::vector<std::string> gave_up;           ///< nodes that it went on without: see given_up.hpp
     std::optional<runner::Container> container; ///< nothing on a host
-    bool crash_loop = false;                    ///< its container exits whenever it is restarted
+    std::optional<runner::Supervision> supervision{};
+    bool crash_loop = false; ///< it has exited, and its supervisor goes on restarting it: see Lookout
     /// By its host's clock: of its record of given-up nodes; of its database, if it serves although it was given up,
     /// or the nodes are not all one cluster.
     base::Told<std::chrono::seconds> record_age{};
@@ -77,6 +78,10 @@ struct Node {
 
     /// Whether it needs the Erlang cookie of `peer`. A node on a host that has none would make up its own.
     bool needs_cookie_of(Node const& peer) const;
+    /// Its process has ended, and systemd or Docker is about to start it again.
+    bool is_backing_off() const;
+    /// It has a process, or is about to get one: it must be stopped before its files are changed.
+    bool is_active() const { return process != runner::ProcessState::stopped || is_backing_off(); }
     /// By its own account, so only when it serves.
     bool uses_khepri() const;
 };

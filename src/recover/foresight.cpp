@@ -34,6 +34,7 @@ void serve_alone(Node& node)
     node.files_of_root.clear();
     node.cluster_id.reset();
     node.process = ProcessState::running;
+    node.supervision.reset();
     node.life = {.booted = node.life.booted, .state = Life::State::serves, .trouble = {}, .refused = {}};
     node.serves = true;
     node.partitioned = node.crash_loop = node.has_data = false;
@@ -224,7 +225,7 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
         facts.census.emplace().has_queues = facts.no_census.empty();
     }
     for (auto& node : facts.nodes) { // there is no time to watch a container fail again
-        bool const restarted = node.container && node.container->restarts > 0;
+        bool const restarted = node.container && node.supervision && node.supervision->restarts > 0;
         node.crash_loop =
             node.crash_loop || (restarted && !node.serves && (node.life.trouble || node.life.earlier_trouble));
     }

@@ -23,7 +23,7 @@ bool has_new_data(Facts const& facts, Node const& node)
 /// Whether a node that was given up may be running with what it had then.
 bool runs_with_old_data(Facts const& facts, Node const& node, Tried const& tried)
 {
-    return node.unreached.empty() && node.process != ProcessState::stopped && !tried.renewed.contains(node.name) &&
+    return node.unreached.empty() && node.is_active() && !tried.renewed.contains(node.name) &&
            !classify(facts, node).lacks_cluster_data() && !has_new_data(facts, node);
 }
 

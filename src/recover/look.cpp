@@ -47,8 +47,10 @@ public:
     {
         try {
             m_node.places = m_runner.places(m_node.name);
-            m_node.process = m_runner.state(m_node.name, m_deadline, m_stop);
-            m_node.container = m_runner.container(m_node.name, m_deadline, m_stop);
+            auto status = m_runner.status(m_node.name, m_deadline, m_stop);
+            m_node.process = status.process;
+            m_node.supervision = std::move(status.supervision);
+            m_node.container = std::move(status.container);
         } catch (base::Error const& error) {
             std::string_view const why = error.what();
             auto const prefix = m_node.name + ": "; // whoever shows the reason names the node
@@ -61,7 +63,8 @@ public:
         read_mnesia();
         std::istringstream given_up(text_of(given_up_file(places), k_small_file).value_or(""));
         m_node.gave_up.assign(std::istream_iterator<std::string>(given_up), {});
-        if (m_node.process == ProcessState::stopped) {
+        auto const supervision = m_node.supervision.value_or(runner::Supervision{});
+        if (m_node.process == ProcessState::stopped || (supervision.starting && supervision.restarts > 0)) {
             read_last_words();
         }
         // The broker's tools take a second of processor time each: a node that boots is not asked all the time.
@@ -80,7 +83,7 @@ public:
         }
         // Its old data may have been put back since it began empty.
         m_node.life.began_empty = m_node.life.began_empty && !has_message_stores();
-        m_node.crash_loop = !m_node.serves && m_node.container && m_node.container->backing_off;
+        m_node.crash_loop = !m_node.serves && m_node.container && supervision.backing_off; // for hosts, see Lookout
         return m_node;
     }
 
@@ -112,12 +115,9 @@ private:
     {
         try {
             auto const& output = m_node.places.output;
-            if (output.empty()) {
-                m_node.last_words = m_runner.startup_output(m_node.name, m_deadline, m_stop);
-            } else {
-                m_node.output = runner::last_run_in(read(output, runner::k_output_size));
-                m_node.last_words = runner::last_words_in(m_node.output);
-            }
+            m_node.output = output.empty() ? m_runner.startup_output(m_node.name, m_deadline, m_stop)
+                                           : runner::last_run_in(read(output, runner::k_output_size));
+            m_node.last_words = runner::last_words_in(m_node.output);
         } catch (base::Error const&) { // they only add to the reason
         }
     }
@@ -201,7 +201,7 @@ private:
         look_for_data();
         // No node runs on a wiped host, and the broker's tools would leave a new Erlang cookie there.
         bool const wiped = m_node.lacks_cookie && !m_node.has_data;
-        if (!wiped && (state == Life::State::serves || state == Life::State::unknown)) {
+        if (!wiped && !m_node.is_backing_off() && (state == Life::State::serves || state == Life::State::unknown)) {
             ask();
             m_node.process = m_node.serves ? ProcessState::running : ProcessState::stopped;
         }

@@ -17,7 +17,7 @@ constexpr auto k_least_look_time = 3s;
 constexpr auto k_pause = 1s;
 constexpr auto k_time_to_settle = 1min;
 constexpr int k_looks = 5;
-constexpr int k_looks_at_failed = 2; ///< systemd starts it again after 10 s: that is not the boot that was asked for
+constexpr int k_looks_at_failed = 2;
 
 } // namespace
 
@@ -86,12 +86,19 @@ Decision Lookout::decide(Facts& facts, std::function<Decision()> const& decision
 
 void Lookout::notice_crash_loop(Node& node)
 {
-    if (node.container && !node.serves) {
-        auto& first = m_restarts.try_emplace(node.name, node.container->restarts).first->second;
-        first = std::min(first, node.container->restarts); // a new pod counts from 0
-        node.crash_loop = node.crash_loop || node.container->restarts > first;
+    if (!node.supervision) {
+        return;
+    }
+    if (node.places.platform == runner::Platform::host) {
+        m_runs[node.name] = node.supervision->run;
+        if (node.process == runner::ProcessState::stopped) {
+            m_watches.try_emplace(node.name, node.supervision->run);
+        }
+    }
+    if (node.serves) {
+        m_watches.erase(node.name);
     } else {
-        m_restarts.erase(node.name);
+        node.crash_loop = m_watches[node.name].has_crashed(*node.supervision);
     }
 }
 
@@ -99,7 +106,8 @@ void Lookout::ended(Step const& step)
 {
     m_tried.add(step, m_booted[step.node]);
     m_gone.erase(step.node);
-    m_restarts.erase(step.node);
+    auto const run = m_runs.find(step.node);
+    m_watches[step.node] = run == m_runs.end() ? runner::CrashWatch() : runner::CrashWatch(run->second);
 }
 
 base::TimePoint look_until(procedure::World const& world)
@@ -110,7 +118,7 @@ base::TimePoint look_until(procedure::World const& world)
 
 void Lookout::make_sure(Node& node)
 {
-    auto const gone = [&] { return node.unreached.empty() && node.process == runner::ProcessState::stopped; };
+    auto const gone = [&] { return node.unreached.empty() && !node.is_active(); };
     if (!m_tried.started.contains(node.name) || m_gone.contains(node.name)) {
         return;
     }

@@ -71,6 +71,25 @@ std::string trouble_text(logs::Event const& trouble)
     return logs::text_of(trouble.kind, trouble.subject, trouble.detail);
 }
 
+/// What kept its last start from serving, by what that has printed outside the log.
+std::optional<logs::Event> trouble_in_output(Node const& node)
+{
+    return life_of(node.output).trouble;
+}
+
+/// Whether its output tells of a later failure than its log does. A bad setting ends a boot before the log is opened.
+bool has_failed_before_log(Node const& node)
+{
+    constexpr auto k_same_boot = std::chrono::seconds(30);
+    auto const said = life_of(node.output);
+    auto const& logged = node.life.trouble;
+    if (said.state != Life::State::failed || !said.trouble || said.trouble->time < node.life.booted) {
+        return false;
+    }
+    return !logged || said.trouble->time > logged->time + k_same_boot ||
+           (said.trouble->kind == Kind::setting_refused && said.trouble->time >= logged->time);
+}
+
 /// It runs as a cluster of its own: it was reset, or replaced where nodes do not find each other by themselves.
 Decision join(Facts const& facts, Node const& node, Node const& peer, Tried const& tried)
 {
@@ -178,28 +197,81 @@ unsigned passing_failures(logs::Event const& trouble)
     return trouble.kind == Kind::name_unknown ? 3 : 0;
 }
 
-/// Its container is restarted again and again, so its last start has failed, or the one before.
+Step start_step(Facts const& facts, Node const& node)
+{
+    bool const is_empty = classify(facts, node).is_empty();
+    std::string reason = is_empty ? "not running, and has no data in " + node.places.data : "not running";
+    if (node.is_backing_off() && !node.supervision->result.empty()) {
+        auto const trouble = trouble_in_output(node);
+        reason += fmt::format("; its last run ended with {}{}", node.supervision->result,
+                              trouble ? ": " + trouble_text(*trouble) : "");
+    }
+    return {.code = "start",
+            .node = node.name,
+            .reason = reason,
+            .loss = {},
+            .commands = {{node.name, Act::start}},
+            .starts_empty = is_empty};
+}
+
+/// Its last start has failed, and its log does not say why.
+Stuck stuck_before_log(Facts const& facts, Node node, Tried const& tried)
+{
+    node.life.trouble = trouble_in_output(node);
+    auto const& trouble = node.life.trouble;
+    if (!trouble && !node.no_log.empty() && node.last_words.empty()) {
+        return {node.name, "exited during startup: " + node.no_log,
+                "Let rmqha read the log with --runner-sudo or --runner-log-folder, and try again."};
+    }
+    Words remedy;
+    if (trouble && trouble->kind != Kind::boot_failed) {
+        remedy.push_back(remedy_of(facts, node, tried));
+    }
+    if (node.supervision) {
+        remedy.push_back(to_text(*node.supervision));
+    }
+    remedy.push_back(!node.last_words.empty() ? "Its last output:\n" + node.last_words
+                     : is_on_host(node)
+                         ? fmt::format("Check the journal of its service: journalctl -u rabbitmq-server on the host of {}.",
+                                       node.name)
+                         : "Check its container: " + node.places.status_command);
+    return {node.name, trouble ? trouble_text(*trouble) : std::string("exited before it wrote to its log"),
+            fmt::format("{}", fmt::join(remedy, "\n"))};
+}
+
+/// It is restarted again and again, so its last start has failed, or the one before.
 Decision in_crash_loop(Facts const& facts, Node node, Tried const& tried)
 {
-    if (node.container && node.container->out_of_memory) {
-        return Stuck{node.name, "its container is killed again and again for lack of memory",
-                     "Raise the container's memory limit, and try again. To see it: " + node.places.status_command};
+    auto const supervision = node.supervision.value_or(runner::Supervision{});
+    auto const* const what = is_on_host(node) ? "service" : "container";
+    if (supervision.out_of_memory) {
+        return Stuck{node.name, fmt::format("its {} is killed again and again for lack of memory", what),
+                     fmt::format("Raise the {}'s memory limit, and try again. To see it: {}", what,
+                                 node.places.status_command)};
+    }
+    if (is_on_host(node) && (tried.outdated(node) || has_failed_before_log(node))) {
+        return stuck_before_log(facts, node, tried);
     }
     auto& life = node.life;
-    if (life.earlier_trouble && (!life.trouble || life.state != Life::State::failed)) {
+    bool const boots_again = life.state != Life::State::failed && node.process != runner::ProcessState::stopped;
+    if (life.earlier_trouble && (!life.trouble || boots_again)) {
         life.trouble = life.earlier_trouble;
     }
-    if (life.trouble && life.trouble->kind == Kind::peers_timeout && facts.serving(node.name).empty()) {
-        return Wait{node.name, node.name + " is waiting for the other nodes"};
+    if (life.trouble && life.trouble->kind == Kind::peers_timeout) {
+        if (is_on_host(node) && !tried.started.contains(node.name)) { // they may have come only just now
+            return start_step(facts, node);
+        }
+        if (!is_on_host(node) && facts.serving(node.name).empty()) {
+            return Wait{node.name, node.name + " is waiting for the other nodes"};
+        }
     }
-    if (node.places.platform == runner::Platform::kubernetes && life.trouble && node.container &&
-        std::max(1U, node.container->restarts + (node.container->backing_off ? 1U : 0U)) <=
-            passing_failures(*life.trouble)) {
+    if (node.places.platform == runner::Platform::kubernetes && life.trouble && node.supervision &&
+        std::max(1U, supervision.restarts + (supervision.backing_off ? 1U : 0U)) <= passing_failures(*life.trouble)) {
         return Wait{node.name, fmt::format("{} has failed to boot, and Kubernetes starts it again: {}", node.name,
                                            trouble_text(*life.trouble))};
     }
     if (!life.trouble) {
-        return Stuck{node.name, "its container exits again and again",
+        return Stuck{node.name, fmt::format("its {} exits again and again", what),
                      fmt::format("Check its log: {}\nand its state: {}", node.places.log, node.places.status_command)};
     }
     return after_failure(facts, node, tried);
@@ -243,37 +315,22 @@ Decision step_for_stopped(Facts const& facts, Node const& node, Tried const& tri
 {
     bool const news = !tried.outdated(node);
     if (!tried.started.contains(node.name) || (news && node.life.state == Life::State::stopped)) {
-        bool const is_empty = classify(facts, node).is_empty();
-        return Step{.code = "start",
-                    .node = node.name,
-                    .reason = is_empty ? "not running, and has no data in " + node.places.data : "not running",
-                    .loss = {},
-                    .commands = {{node.name, Act::start}},
-                    .starts_empty = is_empty};
+        return start_step(facts, node);
     }
-    if (news) {
-        return after_failure(facts, node, tried);
+    if (node.is_backing_off()) {
+        return Wait{node.name, fmt::format("{} is about to start {}", node.supervision->supervisor, node.name)};
     }
-    if (!node.no_log.empty()) {
-        return Stuck{node.name, "exited during startup: " + node.no_log,
-                     "Let rmqha read the log with --runner-sudo or --runner-log-folder, and try again."};
-    }
-    auto const said = life_of(node.output.empty() ? node.last_words : node.output); // what kept it from beginning a log
-    return Stuck{node.name,
-                 said.trouble ? trouble_text(*said.trouble) : std::string("exited before it wrote to its log"),
-                 !node.last_words.empty() ? "Its last output:\n" + node.last_words
-                 : is_on_host(node)
-                     ? fmt::format("Check the journal of its service: journalctl -u rabbitmq-server on the host of {}.",
-                                   node.name)
-                     : "Check its container: " + node.places.status_command};
+    return news && !has_failed_before_log(node) ? after_failure(facts, node, tried)
+                                                : Decision{stuck_before_log(facts, node, tried)};
 }
 
 } // namespace
 
 bool is_damaged(Node const& node, Tried const& tried)
 {
-    return node.process == runner::ProcessState::stopped && tried.started.contains(node.name) && !tried.outdated(node) &&
-           node.life.trouble && node.life.trouble->kind == Kind::database_corrupt;
+    auto const& trouble = node.crash_loop && !node.life.trouble ? node.life.earlier_trouble : node.life.trouble;
+    return (node.process == runner::ProcessState::stopped || node.crash_loop) && tried.started.contains(node.name) &&
+           !tried.outdated(node) && trouble && trouble->kind == Kind::database_corrupt;
 }
 
 Stuck no_help(Node const& node, std::string const& reason)

@@ -21,21 +21,23 @@ std::optional<Stuck> stuck_at_living(Facts const& facts, Facts const& survivors,
     for (auto const& name : options.lost) {
         auto const node = std::ranges::find(facts.nodes, name, &Node::name);
         bool const known = node != facts.nodes.end();
-        bool const managed = known && node->unreached.empty() && node->process != ProcessState::stopped;
+        bool const managed = known && node->unreached.empty() && node->is_active();
         bool const seen = options.seen.contains(name) || std::ranges::any_of(survivors.nodes, [&](Node const& other) {
                               return contains(other.running, name);
                           });
         if (!managed && !seen) {
             continue;
         }
-        Stuck stuck{name, "it is running, so it is not lost",
+        Stuck stuck{name,
+                    managed && node->is_backing_off() ? node->supervision->supervisor + " is about to start it again"
+                                                      : "it is running, so it is not lost",
                     fmt::format("To bring it back into the cluster: rmqha failover recover --cluster\n{}To give it up "
                                 "all the same, stop it first",
                                 known && !survivors.is_seen_running(name) ? advice_to_save(facts, *node) : "")};
         if (managed && node->places.platform != runner::Platform::kubernetes) {
             stuck.remedy += ":";
             for (auto const& one : facts.nodes) {
-                if (contains(options.lost, one.name) && one.unreached.empty() && one.process != ProcessState::stopped) {
+                if (contains(options.lost, one.name) && one.unreached.empty() && one.is_active()) {
                     stuck.commands.push_back({one.name, runner::Act::stop});
                 }
             }

@@ -30,6 +30,11 @@ std::string live_pid_in(HostQuery const& ask, std::string const& node, std::stri
     return {};
 }
 
+ProcessState state_by_letter(std::string const& state)
+{
+    return state.starts_with('Z') ? ProcessState::stopped : state.starts_with('T') ? ProcessState::paused : ProcessState::running;
+}
+
 /// The host sees the processes of its containers, which have one more id there.
 bool runs_in_container(HostQuery const& ask, std::string const& pid)
 {
@@ -71,15 +76,31 @@ ProcessState BrokerProcesses::state_of(std::string const& node, std::string cons
 {
     auto const seen =
         m_access.run(node, {.argv = {"ps", "-o", "state=", "-p", pid}, .input = {}, .deadline = deadline}, stop);
-    if (seen.status != 0 || seen.output.starts_with('Z')) {
-        return ProcessState::stopped;
-    }
-    return seen.output.starts_with('T') ? ProcessState::paused : ProcessState::running;
+    return seen.status != 0 ? ProcessState::stopped : state_by_letter(seen.output);
 }
 
 std::string BrokerProcesses::pid_file(std::string const& node) const
 {
     return fmt::format("{}/mnesia/{}.pid", m_home, node);
+}
+
+std::vector<std::string> process_list_command()
+{
+    return {"ps", "-e", "-o", "pid=", "-o", "state=", "-o", "etimes=", "-o", "comm="};
+}
+
+Status status_in(std::string const& process_list, std::string const& pid)
+{
+    std::istringstream lines(process_list);
+    for (std::string line; std::getline(lines, line);) {
+        std::string id;
+        std::string state;
+        std::int64_t age = 0;
+        if (std::istringstream(line) >> id >> state >> age && id == pid) {
+            return {.process = state_by_letter(state), .pid = pid, .uptime = std::chrono::seconds(age)};
+        }
+    }
+    return {};
 }
 
 std::vector<std::string> brokers_in(std::string const& listing, std::string const& home)

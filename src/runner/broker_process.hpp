@@ -32,6 +32,11 @@ private:
     std::string m_home;
 };
 
+/// Lists all processes of a host, for status_in().
+std::vector<std::string> process_list_command();
+/// Stopped if there is no such process. Pure.
+Status status_in(std::string const& process_list, std::string const& pid);
+
 /// The ids of the brokers with this home directory, in the output of `pgrep -a beam`. Pure.
 std::vector<std::string> brokers_in(std::string const& listing, std::string const& home);
 

@@ -57,12 +57,12 @@ public:
         }
     }
 
-    ProcessState state(std::string const& node, base::TimePoint /*deadline*/, base::Stop const& /*stop*/) override
+    Status status(std::string const& node, base::TimePoint /*deadline*/, base::Stop const& /*stop*/) override
     {
         auto cluster = local::require_manifest(m_name);
         auto const machine =
             local::machine_of(local::processes_of(cluster.id, local::find_node(cluster, node).name));
-        return !machine ? ProcessState::stopped : machine->paused ? ProcessState::paused : ProcessState::running;
+        return {!machine ? ProcessState::stopped : machine->paused ? ProcessState::paused : ProcessState::running};
     }
 
     Places places(std::string const& node) const override

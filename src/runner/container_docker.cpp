@@ -110,10 +110,14 @@ private:
         Inspection found{.process = status == "running"  ? ProcessState::running
                                     : status == "paused" ? ProcessState::paused
                                                          : ProcessState::stopped, // created, restarting, exited, dead
-                         .container = Container{.restarts = described.value("RestartCount", 0U),
-                                                .backing_off = status == "restarting",
-                                                .out_of_memory = state.value("OOMKilled", false)},
-                         .run = state.value("StartedAt", ""),
+                         .container = Container{},
+                         .supervision = Supervision{.supervisor = "Docker",
+                                                    .state = status,
+                                                    .result = exit_text(state.value("ExitCode", 0)),
+                                                    .run = state.value("StartedAt", ""),
+                                                    .restarts = described.value("RestartCount", 0U),
+                                                    .backing_off = status == "restarting",
+                                                    .out_of_memory = state.value("OOMKilled", false)},
                          .started = true};
         if (described.value("/HostConfig/AutoRemove"_json_pointer, false)) {
             found.container->lost_on_stop = "its container was started with --rm, and is deleted when it stops";

@@ -76,17 +76,23 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout)
     bool const running = !part_at(status, "/state/running").is_null();
     bool const exited = !part_at(status, "/state/terminated").is_null();
     bool const deleted = !part_at(pod, "/metadata/deletionTimestamp").is_null();
-    auto const last_exit = text_at(status, exited ? "/state/terminated/reason" : "/lastState/terminated/reason");
+    auto const& last_exit = part_at(status, exited ? "/state/terminated" : "/lastState/terminated");
+    auto const& code = part_at(last_exit, "/exitCode");
+    auto const reason = text_at(status, exited ? "/state/terminated/reason" : "/state/waiting/reason");
     bool const has_exited = exited || !part_at(status, "/lastState/terminated").is_null();
+    Supervision const supervision{.supervisor = "Kubernetes",
+                                  .state = deleted ? "Terminating" : running ? "Running" : reason.empty() ? "Pending" : reason,
+                                  .result = exit_text(code.is_number_integer() ? code.get<int>() : 0),
+                                  .run = text_at(status, "/containerID"),
+                                  .restarts = restarts,
+                                  .backing_off = !running && has_exited && !deleted,
+                                  .out_of_memory = text_at(last_exit, "/reason") == "OOMKilled"};
     return Pod{.inspection = {.process = running ? ProcessState::running : ProcessState::stopped,
-                              .container = Container{.restarts = restarts,
-                                                     .backing_off = !running && has_exited && !deleted,
-                                                     .out_of_memory = last_exit == "OOMKilled",
-                                                     .drains_on_stop = has_draining_hook(container),
+                              .container = Container{.drains_on_stop = has_draining_hook(container),
                                                      .restarts_when_drained = probes_client_port(container),
                                                      .lost_on_stop = loss_by_deleting(pod, volume),
                                                      .memory_limit = memory_limit_of(container)},
-                              .run = text_at(status, "/containerID"),
+                              .supervision = supervision,
                               .started = !deleted && (running || has_exited),
                               .terminating = deleted,
                               // While it waits for its restart, the current log is that of its last run.

@@ -99,9 +99,10 @@ public:
         }
     }
 
-    ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
+    Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
-        return inspect(node, deadline, stop).process;
+        auto const now = inspect(node, deadline, stop);
+        return {.process = now.process, .supervision = now.supervision, .container = now.container};
     }
 
     std::optional<Container> container(std::string const& node, base::TimePoint deadline,
@@ -260,8 +261,9 @@ private:
         auto const before = inspect(node, deadline, stop);
         auto const words = m_tool->act(node, Act::kill, {});
         finish(words, node, {.argv = words, .input = {}, .deadline = deadline}, stop);
+        auto const run_of = [](Inspection const& one) { return one.supervision.value_or(Supervision{}).run; };
         await(node, "was not killed", deadline, stop,
-              [&](auto const& now) { return now.process == ProcessState::stopped || now.run != before.run; });
+              [&](auto const& now) { return now.process == ProcessState::stopped || run_of(now) != run_of(before); });
     }
 
     std::deque<ChainedStream::Part> reading(std::string const& node, std::string const& path, std::uint64_t most,

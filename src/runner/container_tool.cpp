@@ -60,6 +60,11 @@ std::optional<Error> ContainerTool::error_by(std::string const& node, base::Fini
     return std::nullopt;
 }
 
+std::string exit_text(int code)
+{
+    return code == 0 ? "" : "exit status " + std::to_string(code);
+}
+
 bool is_within(std::string_view path, std::string_view directory)
 {
     while (directory.ends_with('/')) {

@@ -17,7 +17,7 @@ namespace rmqha::runner {
 struct Inspection {
     ProcessState process = ProcessState::stopped;
     std::optional<Container> container{}; ///< nothing: there is no such pod just now
-    std::string run{};                    ///< differs after each restart
+    std::optional<Supervision> supervision{};
     bool started = false;                 ///< its pod is past its init containers, and is not being deleted
     bool terminating = false;             ///< its pod has been deleted, and is not gone yet
     bool has_previous_log = false;        ///< of an earlier run, which ContainerTool::logs() leaves out
@@ -85,6 +85,9 @@ protected:
 
 std::unique_ptr<ContainerTool> make_docker_tool(Containers const& containers);
 std::unique_ptr<ContainerTool> make_kubectl_tool(Containers const& containers);
+
+/// For Supervision::result.
+std::string exit_text(int code);
 
 /// Whether `path` is `directory`, or lies below it.
 bool is_within(std::string_view path, std::string_view directory);

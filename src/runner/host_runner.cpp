@@ -40,15 +40,9 @@ public:
         m_service->act(node, act, deadline, stop);
     }
 
-    ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
+    Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
-        return m_service->state(node, deadline, stop);
-    }
-
-    std::optional<Autostart> autostart(std::string const& node, base::TimePoint deadline,
-                                       base::Stop const& stop) override
-    {
-        return m_service->autostart(node, deadline, stop);
+        return m_service->status(node, deadline, stop);
     }
 
     std::string startup_output(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
@@ -62,7 +56,8 @@ public:
                 .output = {}, // see startup_output()
                 .data = fmt::format("{}/mnesia/{}", m_settings.home, node),
                 .cookie = m_settings.home + "/.erlang.cookie",
-                .settings = "/etc/rabbitmq/conf.d/90-rmqha.conf"};
+                .settings = "/etc/rabbitmq/conf.d/90-rmqha.conf",
+                .status_command = m_access.typed(node, {"systemctl", "status", m_settings.service})};
     }
 
     std::unique_ptr<Stream> read(std::string const& node, std::string const& path, std::uint64_t most) override

@@ -3,6 +3,7 @@
 #include "base/clock.hpp"
 #include "base/process.hpp"
 #include "runner/stateful_set.hpp"
+#include "runner/supervision.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -49,15 +50,12 @@ struct Places {
     /// `log` is a container's output, and the command line that prints it. It has no rotated files, and it is deleted
     /// with the container or pod: even if it begins with a start of the node, the node may have run before.
     bool log_is_output = false;
-    std::string status_command = {}; ///< shows how its container or pod is doing; empty on a host
+    std::string status_command = {}; ///< shows how its service, container or pod is doing
     std::string pod = {};            ///< its name; empty on other platforms
 };
 
-/// What Docker or Kubernetes reports of a node's container.
+/// How Docker or Kubernetes has set up a node's container.
 struct Container {
-    unsigned restarts = 0;      ///< automatic ones, after it had exited; rises in a crash loop
-    bool backing_off = false;   ///< it has exited, and waits for its next automatic restart
-    bool out_of_memory = false; ///< the kernel killed it for that reason, the last time it exited
     /// A preStop hook drains the node. That hook never ends on a node that was drained before: do not drain it first.
     bool drains_on_stop = false;
     bool restarts_when_drained = false; ///< its liveness probe asks a port that maintenance mode closes
@@ -70,10 +68,12 @@ struct Container {
     std::string random_host_name{};
 };
 
-/// Whether a node starts when its host boots.
-struct Autostart {
-    bool enabled = false;
-    std::vector<std::string> enable; ///< the command that makes it so
+struct Status {
+    ProcessState process = ProcessState::stopped;
+    std::optional<Supervision> supervision{};     ///< nothing: no supervisor knows the node
+    std::optional<Container> container{};         ///< nothing for a node on a host, or while its pod does not exist
+    std::string pid{};                            ///< on a host, if it is known
+    std::optional<std::chrono::seconds> uptime{}; ///< of that process
 };
 
 /// A file on a node's host, as it comes: never more than a block of it is held.
@@ -108,14 +108,12 @@ public:
         return run(node, job, stop);
     }
     virtual void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) = 0;
-    virtual ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) = 0;
-    /// Nothing where no systemd unit starts the node.
-    virtual std::optional<Autostart> autostart(std::string const& /*node*/, base::TimePoint /*deadline*/,
-                                               base::Stop const& /*stop*/)
+    virtual Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) = 0;
+    ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop)
     {
-        return std::nullopt;
+        return status(node, deadline, stop).process;
     }
-    /// Nothing for a node on a host, or while its pod does not exist.
+    /// As in status(), but a host is not asked.
     virtual std::optional<Container> container(std::string const& /*node*/, base::TimePoint /*deadline*/,
                                                base::Stop const& /*stop*/)
     {

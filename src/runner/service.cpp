@@ -1,8 +1,8 @@
 #include "runner/service.hpp"
 
-#include "base/last_line.hpp"
 #include "base/stop.hpp"
 #include "runner/broker_process.hpp"
+#include "runner/systemd_unit.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
 
@@ -26,11 +26,12 @@ constexpr auto* k_own_command =
     "If something other than systemd starts the node, give its command: --runner-start COMMAND";
 
 /// The state of the node's process, whatever has started it. Throws Error(denied) when its pid file may not be read.
-ProcessState state_of_node(BrokerProcesses const& processes, std::string const& node, base::TimePoint deadline,
-                           base::Stop const& stop)
+Status status_of_node(BrokerProcesses const& processes, std::string const& node, base::TimePoint deadline,
+                      base::Stop const& stop)
 {
     auto const process = processes.find(node, deadline, stop);
-    return process ? processes.state_of(node, process->pid, deadline, stop) : ProcessState::stopped;
+    return process ? Status{.process = processes.state_of(node, process->pid, deadline, stop), .pid = process->pid}
+                   : Status{};
 }
 
 class Systemd final : public Service {
@@ -43,6 +44,9 @@ public:
     void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) const override
     {
         Job const job{.argv = systemctl(act), .input = {}, .deadline = deadline};
+        if (act == Act::start) {
+            lift_start_limit(node, deadline, stop);
+        }
         try {
             m_access.run_well(node, job, stop);
         } catch (Error const& error) {
@@ -51,33 +55,32 @@ public:
             }
             throw Error(error.code(), error.what(), fmt::format("{}\n{}", error.hint(), k_own_command));
         }
-        if (act == Act::stop && unknown_to_systemd(node, deadline, stop) != ProcessState::stopped) {
+        if (act == Act::stop && unknown_to_systemd(node, deadline, stop).process != ProcessState::stopped) {
             throw Error(ExitCode::unavailable,
                         fmt::format("{}: it still runs: the service {} did not start it", node, m_settings.service),
                         fmt::format("Name its service: --runner-service\n{}", k_own_command));
         }
     }
 
-    ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const override
+    Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const override
     {
-        auto const pid = main_pid(node, deadline, stop);
-        return !pid           ? state_of_node(m_processes, node, deadline, stop)
-               : pid->empty() ? unknown_to_systemd(node, deadline, stop)
-                              : m_processes.state_of(node, *pid, deadline, stop);
-    }
-
-    std::optional<Autostart> autostart(std::string const& node, base::TimePoint deadline,
-                                       base::Stop const& stop) const override
-    {
-        Job const job{.argv = {"systemctl", "is-enabled", m_settings.service}, .input = {}, .deadline = deadline};
-        try {
-            auto const state = base::last_line(m_access.run(node, job, stop).output);
-            if (state == "enabled" || state == "disabled" || state == "enabled-runtime") {
-                return Autostart{.enabled = state == "enabled", .enable = {"systemctl", "enable", m_settings.service}};
-            }
-        } catch (NoProgram const&) {
+        auto const results =
+            m_access.run_all(node, {unit_status_command(m_settings.service), process_list_command()}, deadline, stop);
+        auto const unit = unit_in(node, results.front());
+        if (!unit) {
+            return status_of_node(m_processes, node, deadline, stop);
         }
-        return std::nullopt; // no such unit, or one that is not meant to be enabled
+        auto const* const listing = std::get_if<base::Finished>(&results.back());
+        bool const is_listed = listing != nullptr && listing->status == 0;
+        Status status;
+        if (auto const pid = property_of(*unit, "MainPID"); pid != "0") {
+            status = is_listed ? status_in(listing->output, pid)
+                               : Status{.process = m_processes.state_of(node, pid, deadline, stop), .pid = pid};
+        } else if (!is_listed || listing->output.find(" beam") != std::string::npos) {
+            status = unknown_to_systemd(node, deadline, stop);
+        }
+        status.supervision = supervision_of(*unit, m_settings.service);
+        return status;
     }
 
     std::string describe(std::string const& node, Act act) const override
@@ -105,44 +108,43 @@ private:
     }
 
     /// Its service has no process: the node may have been started by something else, as far as we may see.
-    ProcessState unknown_to_systemd(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const
+    Status unknown_to_systemd(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const
     {
         try {
-            return state_of_node(m_processes, node, deadline, stop);
+            return status_of_node(m_processes, node, deadline, stop);
         } catch (Error const& error) {
             if (error.code() != ExitCode::denied) {
                 throw;
             }
-            return ProcessState::stopped;
+            return {};
         }
     }
 
-    /// The process of the service, empty when it has none; nothing when systemd does not run there.
-    std::optional<std::string> main_pid(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const
+    /// Nothing when systemd does not run there.
+    std::optional<UnitProperties> unit_in(std::string const& node, base::RunResult const& result) const
     {
-        Job const job{
-            .argv = {"systemctl", "show", "--property=MainPID", m_settings.service}, .input = {}, .deadline = deadline};
-        std::string said;
-        try {
-            auto finished = m_access.run(node, job, stop);
-            if (finished.errors.find("not been booted with systemd") != std::string::npos) {
+        if (auto const* const error = std::get_if<Error>(&result)) {
+            if (error->code() == ExitCode::unavailable) { // there is no systemctl
                 return std::nullopt;
             }
-            require_success(finished, node, job.argv, m_access.typed(node, job.argv));
-            said = std::move(finished.output);
-        } catch (NoProgram const&) {
+            throw *error;
+        }
+        auto const& finished = std::get<base::Finished>(result);
+        if (finished.errors.find("not been booted with systemd") != std::string::npos) {
             return std::nullopt;
         }
-        constexpr std::string_view k_name = "MainPID="; // only systemd 230 and later would leave it out
-        said.erase(said.find_last_not_of('\n') + 1);
-        auto const pid = said.starts_with(k_name) ? said.substr(k_name.size()) : said;
-        if (pid.find_first_not_of("0123456789") != std::string::npos) { // it would be in all that is read there, too
-            throw Error(ExitCode::unavailable,
-                        fmt::format("{}: a login on its host prints \"{}\" into the output", node,
-                                    base::last_line(pid.substr(0, pid.rfind(k_name)))),
-                        "Make sure that .bashrc and other login scripts there print nothing without a terminal.");
+        Words const shown{"systemctl", "show", m_settings.service};
+        require_success(finished, node, shown, m_access.typed(node, shown));
+        return unit_properties_in(finished.output, node);
+    }
+
+    /// A unit that has failed too often ignores a start. Whether this has worked shows afterwards.
+    void lift_start_limit(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const
+    {
+        auto const results = m_access.run_all(node, {unit_status_command(m_settings.service)}, deadline, stop);
+        if (auto const unit = unit_in(node, results.front()); unit && property_of(*unit, "ActiveState") == "failed") {
+            m_access.run_all(node, {{"systemctl", "reset-failed", m_settings.service}}, deadline, stop);
         }
-        return pid == "0" ? "" : pid;
     }
 
     RunnerSettings const m_settings;
@@ -187,9 +189,9 @@ public:
         }
     }
 
-    ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const override
+    Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const override
     {
-        return state_of_node(m_processes, node, deadline, stop);
+        return status_of_node(m_processes, node, deadline, stop);
     }
 
     std::string describe(std::string const& node, Act act) const override

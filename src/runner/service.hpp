@@ -17,12 +17,7 @@ public:
     virtual ~Service() = default;
 
     virtual void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) const = 0;
-    virtual ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const = 0;
-    virtual std::optional<Autostart> autostart(std::string const& /*node*/, base::TimePoint /*deadline*/,
-                                               base::Stop const& /*stop*/) const
-    {
-        return std::nullopt;
-    }
+    virtual Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const = 0;
     /// What a person would type here for it.
     virtual std::string describe(std::string const& node, Act act) const = 0;
 };

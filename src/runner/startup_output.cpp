@@ -36,6 +36,11 @@ std::optional<std::string> logged_error(std::string const& line)
     return end == std::string::npos ? "" : line.substr(end + 2);
 }
 
+bool is_end_of_start(std::string const& line)
+{
+    return line.starts_with("Crash dump is being written") || line.find(" completed with ") != std::string::npos;
+}
+
 std::string final_lines(std::string const& text)
 {
     auto lines = split_output(text);
@@ -82,7 +87,7 @@ std::string last_run_in(std::string const& output)
     std::erase_if(lines, [](std::string const& line) { return line.starts_with("[os_mon]"); }); // they end last
     auto const last = std::find_if(lines.rbegin(), lines.rend(), [](auto const& line) { return !line.empty(); });
     auto const earlier = std::find_if(last == lines.rend() ? last : std::next(last), lines.rend(),
-                                      [](auto const& line) { return line.starts_with("Crash dump is being written"); });
+                                      [](auto const& line) { return is_end_of_start(line); });
     return fmt::format("{}\n", fmt::join(earlier.base(), lines.end(), "\n"));
 }
 
@@ -110,15 +115,16 @@ std::string read_startup_output(HostAccess const& access, config::RunnerSettings
     find.insert(find.end(), {"-mmin", "-10", "-size", "+0"});
     std::string text;
     for (auto const& file : split_output(output_of(find))) {
-        text = output_of(tail_of(file, k_output_size));
-        if (auto failure = boot_failure_in(text); !failure.empty()) {
-            return failure;
+        text = last_run_in(output_of(tail_of(file, k_output_size)));
+        if (!boot_failure_in(text).empty()) {
+            return text;
         }
     }
-    if (text.empty()) {
-        text = output_of({"journalctl", "-q", "-u", settings.service, "--since=-10min", "-n", "200", "-o", "cat"});
+    if (text.empty()) { // without systemd's own lines
+        auto const unit = settings.service + (settings.service.ends_with(".service") ? "" : ".service");
+        text = last_run_in(output_of({"journalctl", "-qa", "_SYSTEMD_UNIT=" + unit, "-n", "300", "-o", "cat"}));
     }
-    return last_words_in(text);
+    return text;
 }
 
 } // namespace rmqha::runner

@@ -16,7 +16,7 @@ std::string read_startup_output(HostAccess const& access, config::RunnerSettings
 /// The last "BOOT FAILED" report in `output` with the errors that led to it, without timestamps and crash reports.
 /// Empty if there is none, or the broker has started since. Pure.
 std::string boot_failure_in(std::string const& output);
-/// Without what earlier runs have written, as far as their crash dumps show where they ended. Pure.
+/// Without what earlier runs have written, as far as that shows where they failed or began to serve. Pure.
 std::string last_run_in(std::string const& output);
 /// The report of a failed boot, or else the last few lines. Pure.
 std::string last_words_in(std::string const& output);

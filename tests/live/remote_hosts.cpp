@@ -25,7 +25,7 @@ case "$*" in
 "kill --signal=KILL rabbitmq-server") act kill ;;
 "kill --signal=STOP rabbitmq-server") act pause ;;
 "kill --signal=CONT rabbitmq-server") act resume ;;
-"show --property=MainPID rabbitmq-server") pid=$(pid) && echo "MainPID=${pid:-0}" ;;
+"show --property=MainPID"*" rabbitmq-server") pid=$(pid) && echo "MainPID=${pid:-0}" ;;
 *) echo "systemctl: not known here: $*" >&2 && exit 64 ;;
 esac
 )sh";

@@ -74,6 +74,11 @@ void FakeRunner::in_container(std::string const& node, runner::Platform platform
     m_containers[node] = {platform, std::move(container)};
 }
 
+void FakeRunner::supervised(std::string const& node, runner::Supervision supervision)
+{
+    m_supervisions[node] = std::move(supervision);
+}
+
 void FakeRunner::require_reachable(std::string const& node) const
 {
     if (std::ranges::find(m_unreachable, node) != m_unreachable.end()) {
@@ -122,13 +127,14 @@ void FakeRunner::act(std::string const& node, runner::Act act, base::TimePoint /
     }
 }
 
-runner::ProcessState FakeRunner::state(std::string const& node, base::TimePoint /*deadline*/,
-                                       base::Stop const& /*stop*/)
+runner::Status FakeRunner::status(std::string const& node, base::TimePoint deadline, base::Stop const& stop)
 {
     std::lock_guard const lock(m_mutex);
     require_reachable(node);
     auto const found = m_processes.find(node);
-    return found == m_processes.end() ? runner::ProcessState::running : found->second;
+    return {.process = found == m_processes.end() ? runner::ProcessState::running : found->second,
+            .supervision = m_supervisions.contains(node) ? std::optional(m_supervisions.at(node)) : std::nullopt,
+            .container = container(node, deadline, stop)};
 }
 
 std::optional<runner::Container> FakeRunner::container(std::string const& node, base::TimePoint /*deadline*/,

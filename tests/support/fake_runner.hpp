@@ -24,11 +24,12 @@ public:
     void process(std::string const& node, runner::ProcessState state);
     /// The node runs in such a container or pod from now on.
     void in_container(std::string const& node, runner::Platform platform, runner::Container container = {});
+    void supervised(std::string const& node, runner::Supervision supervision);
 
     base::Finished run(std::string const& node, runner::Job const& job, base::Stop const& stop) override;
     /// Changes the process as the act says.
     void act(std::string const& node, runner::Act act, base::TimePoint deadline, base::Stop const& stop) override;
-    runner::ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override;
+    runner::Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override;
     std::optional<runner::Container> container(std::string const& node, base::TimePoint deadline,
                                                base::Stop const& stop) override;
     /// As Debian has them.
@@ -49,6 +50,7 @@ private:
     std::set<std::pair<std::string, std::string>> m_denied;
     std::map<std::string, runner::ProcessState> m_processes; ///< running where nothing is said
     std::map<std::string, std::pair<runner::Platform, runner::Container>> m_containers;
+    std::map<std::string, runner::Supervision> m_supervisions;
     std::vector<std::string> m_unreachable;
     std::vector<std::string> m_done;
 };

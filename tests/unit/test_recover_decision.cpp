@@ -297,7 +297,7 @@ TEST_CASE("a node that ends before it has a log is told by its last words", "[re
 {
     auto facts = well_cluster();
     kill(facts, k_b);
-    facts.node(k_b).last_words =
+    facts.node(k_b).output = facts.node(k_b).last_words =
         "ERROR: could not bind to distribution port 25672, it is in use by another node: x@y\n";
     auto const stuck = decided<Stuck>(facts, k_node, started(facts, k_b));
     CHECK_THAT(stuck.remedy, Catch::Contains("distribution port 25672"));

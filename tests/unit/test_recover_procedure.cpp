@@ -49,10 +49,10 @@ public:
     }
     bool lacks_member = false;
 
-    ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
+    runner::Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
-        auto const state = FakeRunner::state(node, deadline, stop);
-        return node == k_b && state == ProcessState::running && unseen-- > 0 ? ProcessState::stopped : state;
+        auto const now = FakeRunner::status(node, deadline, stop);
+        return node == k_b && now.process == ProcessState::running && unseen-- > 0 ? runner::Status{} : now;
     }
     int unseen = 0; ///< looks
 };
@@ -266,12 +266,52 @@ TEST_CASE("a container that is restarted while it is waited for has failed", "[r
     scene.runner.lacks_member = true; // of two members, none can be removed
     scene.agrees = false;
     scene.runner.process(k_b, ProcessState::running);
-    scene.runner.in_container(k_b, runner::Platform::docker, {.restarts = 7});
+    scene.runner.in_container(k_b, runner::Platform::docker);
+    scene.runner.supervised(k_b, {.restarts = 7});
     scene.log(k_b, k_boot_step + log_line(11, "error", "{not_a_dets_file,\"/data/schema.DAT\"}") +
                        log_line(12, "error", "BOOT FAILED") +
                        log_line(40, "notice", "Logging: configured log handlers are now ACTIVE"));
-    scene.waits = [&] { scene.runner.in_container(k_b, runner::Platform::docker, {.restarts = 8}); };
+    scene.waits = [&] { scene.runner.supervised(k_b, {.restarts = 8}); };
     CHECK(scene.recover().not_agreed.value().code == "replace");
+}
+
+TEST_CASE("a node that systemd keeps restarting is judged by its next boot", "[recover]")
+{
+    Scene scene;
+    auto const backs_off = [&](std::string const& run) {
+        scene.runner.supervised(k_b, {.supervisor = "systemd", .run = run, .backing_off = true});
+        scene.runner.process(k_b, ProcessState::stopped);
+    };
+    auto const failure = [](double time) {
+        return log_line(time, "notice", "Logging: configured log handlers are now ACTIVE") +
+               log_line(time + 1, "error", "Error during startup: {error,bad_luck}");
+    };
+    backs_off("1");
+    scene.log(k_b, failure(1));
+    int waits = 0;
+    SECTION("it fails again")
+    {
+        scene.waits = [&] {
+            backs_off(++waits < 10 ? "1" : "2");
+            scene.log(k_b, failure(1) + (waits < 10 ? "" : failure(20)));
+        };
+        CHECK_THAT(scene.recover().stuck.value().reason, Catch::Contains("bad_luck"));
+        CHECK(waits == 10);
+    }
+    SECTION("the cause has been mended")
+    {
+        scene.waits = [&] {
+            backs_off("1");
+            if (++waits >= 10) {
+                scene.runner.supervised(k_b, {.run = "2", .restarts = 1});
+                scene.runner.process(k_b, ProcessState::running);
+                scene.log(k_b, k_ready_step);
+                scene.answer(k_a, {k_a, k_b});
+                scene.answer(k_b, {k_a, k_b});
+            }
+        };
+        CHECK_FALSE(scene.recover().stuck);
+    }
 }
 
 TEST_CASE("alarms and nodes in maintenance are known from a node that serves", "[recover]")

@@ -263,7 +263,7 @@ TEST_CASE("a container in a crash loop is judged by its last failed boot", "[rec
     node.life.state = recover::Life::State::boots;
     node.life.earlier_trouble = std::exchange(node.life.trouble, std::nullopt);
     next_is<recover::Wait>(facts, {.node = k_b}); // it may have been mended since
-    node.container->restarts = 1;
+    node.supervision = {.restarts = 1};
     CHECK(plan_for(facts, {.node = k_b}).front() == "replace rabbit@b");
 
     node.crash_loop = true;
@@ -273,7 +273,7 @@ TEST_CASE("a container in a crash loop is judged by its last failed boot", "[rec
     }
     node.life.earlier_trouble.reset();
     CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_b}).remedy, Contains("inspect rabbit@b"));
-    node.container->out_of_memory = true;
+    node.supervision->out_of_memory = true;
     CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_b}).reason, Contains("memory"));
 }
 

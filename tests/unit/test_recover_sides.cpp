@@ -136,9 +136,9 @@ TEST_CASE("a pod whose boot fails for no known reason gets a second try", "[reco
     node.serves = false;
     node.crash_loop = true;
     node.life.trouble.emplace().kind = logs::Kind::boot_failed;
-    node.container = {.restarts = 1};
+    node.supervision = {.restarts = 1};
     CHECK(std::holds_alternative<recover::Wait>(recover::next_step(facts, {}, {})));
-    node.container = {.restarts = 1, .backing_off = true};
+    node.supervision = {.restarts = 1, .backing_off = true};
     CHECK_THAT(advice_of(facts), Contains("Check its log"));
 }
 
@@ -152,9 +152,9 @@ TEST_CASE("pods that join at the same time may break each other's boot more than
     node.life.trouble.emplace().kind = logs::Kind::boot_failed;
     node.life.trouble->detail = "Exception during startup: exit:{{function_clause,[{rabbit_ff_controller,"
                                 "'-list_feature_flags_enabled_somewhere/2-inlined-0-',['rabbitmq_4.3.0',state_changing";
-    node.container = {.restarts = 3, .backing_off = true};
+    node.supervision = {.restarts = 3, .backing_off = true};
     CHECK(std::holds_alternative<recover::Wait>(recover::next_step(facts, {}, {})));
-    node.container = {.restarts = 4, .backing_off = true};
+    node.supervision = {.restarts = 4, .backing_off = true};
     CHECK_THAT(advice_of(facts), Contains("Check its log"));
 }
 
@@ -166,9 +166,9 @@ TEST_CASE("a pod whose name does not resolve is waited for until DNS caches have
     node.serves = false;
     node.crash_loop = true;
     node.life.trouble.emplace().kind = logs::Kind::name_unknown;
-    node.container = {.restarts = 2, .backing_off = true};
+    node.supervision = {.restarts = 2, .backing_off = true};
     CHECK(std::holds_alternative<recover::Wait>(recover::next_step(facts, {}, {})));
-    node.container = {.restarts = 3, .backing_off = true};
+    node.supervision = {.restarts = 3, .backing_off = true};
     CHECK_THAT(advice_of(facts), Contains("publishNotReadyAddresses"));
 }
 

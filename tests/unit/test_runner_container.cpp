@@ -82,6 +82,10 @@ public:
                                      m_stop);
     }
     runner::Container container() const { return runner()->container(k_pod_node, deadline(), m_stop).value(); }
+    runner::Supervision supervision() const
+    {
+        return runner()->status(k_pod_node, deadline(), m_stop).supervision.value();
+    }
     std::unique_ptr<runner::Runner> runner() const { return runner::make_container_runner(m_containers); }
 
 private:
@@ -121,7 +125,8 @@ struct PodText {
 };
 
 constexpr auto* k_crash_loop =
-    R"("restartCount": 3, "state": {"waiting": {}}, "lastState": {"terminated": {"reason": "OOMKilled"}})";
+    R"("restartCount": 3, "state": {"waiting": {"reason": "CrashLoopBackOff"}},
+       "lastState": {"terminated": {"reason": "OOMKilled", "exitCode": 137}})";
 
 } // namespace
 
@@ -248,7 +253,9 @@ TEST_CASE("of a pod, the broker's container counts: its restarts, hook, probe an
     pod.describe(PodText{.status = k_crash_loop}.json());
     CHECK(pod.state() == ProcessState::stopped); // though its sidecar runs
     auto const crashing = pod.container();
-    CHECK((crashing.restarts == 3 && crashing.backing_off && crashing.out_of_memory));
+    CHECK((pod.supervision().backing_off && pod.supervision().out_of_memory));
+    CHECK(to_text(pod.supervision()) ==
+          "Kubernetes: CrashLoopBackOff; its last run ended with exit status 137; restarted 3 times");
     CHECK((!crashing.drains_on_stop && !crashing.restarts_when_drained && crashing.lost_on_stop.empty()));
     CHECK(crashing.discard_data == Lines{"kubectl -n prod delete pvc data-mq-0 --wait=false",
                                          "kubectl -n prod delete pod mq-0 --grace-period=1"});
@@ -319,7 +326,7 @@ TEST_CASE("the files of a stopped container are reached through a temporary one"
 {
     StandIn const docker({.tool = Containers::Tool::docker});
     docker.describe(docker_state("restarting", R"("RestartCount": 2)"));
-    CHECK((docker.container().backing_off && docker.container().restarts == 2));
+    CHECK((docker.supervision().backing_off && docker.supervision().restarts == 2));
     docker.run_offline({"mv", "a", "b"});
     CHECK(docker.calls().ends_with("[--volumes-from][mq-0][--entrypoint][mv][sha256:1][a][b]\n"));
     docker.read("/var/lib/rabbitmq/.erlang.cookie", UINT64_MAX);

@@ -26,12 +26,12 @@ runner::Job job(Words argv, base::Duration time = 1min)
     return {.argv = std::move(argv), .input = {}, .deadline = std::chrono::steady_clock::now() + time};
 }
 
-/// What the service's process does when systemctl, one of before systemd 230, says that of it.
+/// What the service's process does when systemctl says that of it.
 runner::ProcessState state_by(std::string const& said)
 {
     test::TemporaryFolder const folder;
     base::write_file(folder / "systemctl",
-                     fmt::format("#!/bin/sh\n[ \"$*\" = 'show --property=MainPID rabbitmq-server' ] || exit 1\n"
+                     fmt::format("#!/bin/sh\n[ \"$1 $3\" = 'show rabbitmq-server' ] || exit 1\n"
                                  "printf '{}\\n'\n",
                                  said),
                      0700);

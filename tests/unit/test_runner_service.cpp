@@ -139,7 +139,8 @@ TEST_CASE("the reason of a failed boot is found in what the broker printed", "[r
     base::write_file(host.folder / "startup_log", failure("old") + failure("new"));
     base::write_file(host.folder / "startup_err", "Kernel pid terminated\n");
     auto const output = [&] {
-        return runner::make_host_runner(host.settings)->startup_output(k_service_node, base::k_never, host.stop);
+        return runner::last_words_in(
+            runner::make_host_runner(host.settings)->startup_output(k_service_node, base::k_never, host.stop));
     };
     CHECK(output() == "  - Conf file attempted to set unknown variable: new\nBOOT FAILED\n===========\n"
                       "Error during startup: {error,failed_to_prepare_configuration}");

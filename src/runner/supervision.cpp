@@ -1,0 +1,30 @@
+#include "runner/supervision.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::runner {
+
+std::string to_text(Supervision const& supervision)
+{
+    auto text = fmt::format("{}: {}", supervision.supervisor, supervision.state);
+    if (!supervision.result.empty()) {
+        text += "; its last run ended with " + supervision.result;
+    }
+    if (supervision.restarts > 0) {
+        text += supervision.restarts == 1 ? "; restarted once" : fmt::format("; restarted {} times", supervision.restarts);
+    }
+    return text;
+}
+
+bool CrashWatch::has_crashed(Supervision const& now)
+{
+    if (now.run == m_earlier_run) {
+        return false;
+    }
+    m_restarts = std::min(m_restarts.value_or(now.restarts), now.restarts); // a new pod counts from 0
+    return now.backing_off || now.restarts > *m_restarts;
+}
+
+} // namespace rmqha::runner

@@ -1,0 +1,47 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace rmqha::runner {
+
+/// Whether a node starts when its host boots, and the commands that change this.
+struct Autostart {
+    bool enabled = false;
+    std::vector<std::string> enable;
+    std::vector<std::string> disable{};
+};
+
+/// What systemd, Docker or Kubernetes reports of a node's process.
+struct Supervision {
+    std::string supervisor{};   ///< "systemd", "Docker" or "Kubernetes"
+    std::string state{};        ///< in its own words: "activating (auto-restart)", "exited", "CrashLoopBackOff"
+    std::string result{};       ///< how the last run has failed: "exit status 1", "signal 9"; empty if not, or not known
+    std::string run{};          ///< differs after each start
+    unsigned restarts = 0;      ///< automatic ones
+    bool starting = false;      ///< the process has not yet reported that it is ready; only systemd is told that
+    bool backing_off = false;   ///< it has exited, and waits for its next automatic restart
+    bool out_of_memory = false; ///< the kernel killed it for that reason, the last time it exited
+    std::optional<Autostart> autostart{}; ///< of a systemd unit that can be enabled
+};
+
+/// "systemd: activating (auto-restart); its last run ended with exit status 1; restarted 3 times". Pure.
+std::string to_text(Supervision const& supervision);
+
+/// Tells a crash loop from what the supervisor reports of a node that does not serve, again and again.
+class CrashWatch {
+public:
+    CrashWatch() = default;
+    /// The end of that run does not count: what made it fail may have been mended since.
+    explicit CrashWatch(std::string earlier_run) : m_earlier_run(std::move(earlier_run)) {}
+
+    /// Whether a run has ended, and the supervisor goes on restarting the node.
+    bool has_crashed(Supervision const& now);
+
+private:
+    std::optional<std::string> m_earlier_run;
+    std::optional<unsigned> m_restarts;
+};
+
+} // namespace rmqha::runner
