@@ -930,8 +930,13 @@ _{host}_ by the part after the _@_:
 
 	*--runner-start* '_env RABBITMQ\_NODENAME={node} rabbitmq-server -detached_'
 
-A node's process is found through RabbitMQ's pid file, _mnesia/NODE.pid_ in *--runner-home*. While a node begins to boot
-or shuts down, there is no such file, and rmqha looks for a broker with that home directory.
+A process that systemd has not started is found through RabbitMQ's pid file. While a node begins to boot or shuts down,
+there is no such file, and rmqha looks for a broker whose home is *--runner-home*.
+
+A running node is asked where its data, log and settings are. For a stopped one, rmqha reads its unit,
+_rabbitmq-env.conf_ and _rabbitmq.conf_. It does not run _rabbitmq-env.conf_: if a command, a condition or another script
+sets the data directory there, that is not known while the node is stopped. The Erlang cookie is in *--runner-home*, and
+so is the data unless something else is configured.
 
 Nodes in containers are reached with *--runner-kind* _docker_ or _kubectl_, which run these tools on this host. By
 default, the name of a node's container or pod is the first part of the node's host name: _mq-0_ for

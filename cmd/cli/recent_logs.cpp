@@ -24,7 +24,8 @@ std::vector<logs::LogInput> open_logs(session::Session& session, health::Snapsho
     std::vector<logs::LogInput> inputs;
     for (std::size_t i = 0; i < names.size(); ++i) {
         if (snapshot.nodes.at(i).up()) {
-            auto const path = runner->places(names[i]).log;
+            auto const path =
+                runner->places(names[i], session.clock.now() + std::chrono::seconds(10), session.stop).log;
             std::shared_ptr<runner::Stream> const stream = runner->read(names[i], path, logs::k_recent_bytes);
             inputs.push_back(
                 {.path = path, .node = names[i], .fetch = [runner, stream](auto deadline, auto const& stop) {

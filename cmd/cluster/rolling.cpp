@@ -119,7 +119,7 @@ void require_upgradable(Context& context, UpgradeQuestion question, release::Ver
 
 void refuse_upgrade_of_pods(runner::Runner const& runner, std::string const& node, std::string const& to)
 {
-    if (runner.places(node).platform == runner::Platform::kubernetes) {
+    if (runner.platform(node) == runner::Platform::kubernetes) {
         throw Error(ExitCode::usage, "pods cannot be upgraded by a hook: Kubernetes restarts them with their old image",
                     fmt::format("Let Kubernetes replace the pods in turn:\n"
                                 "  rmqha cluster upgrade-check --to {0}\n"

@@ -1,3 +1,4 @@
+#include "base/stop.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/orchestrator.hpp"
 #include "cmd/cli/runner.hpp"
@@ -56,7 +57,7 @@ using Containers = std::map<std::string, runner::Supervision>;
 void warn_of_restarts(Context& context, runner::Runner& runner, Containers const& containers)
 {
     for (auto const& [node, container] : containers) {
-        if (container.restarts > 1 && runner.places(node).platform == runner::Platform::kubernetes) {
+        if (container.restarts > 1 && runner.platform(node) == runner::Platform::kubernetes) {
             context.console.warn(
                 fmt::format("{}: restarted {} times; Kubernetes keeps the logs of the last two runs only", node,
                             container.restarts));
@@ -78,7 +79,7 @@ std::vector<logs::LogInput> fetched_logs(runner::Runner& runner, std::vector<std
              }});
     };
     for (auto const& node : names) {
-        auto const places = runner.places(node);
+        auto const places = runner.places(node, base::k_never, base::Stop());
         add(node, places.log, false);
         if (places.log_is_output) {
             auto const container = containers.find(node);
@@ -90,8 +91,8 @@ std::vector<logs::LogInput> fetched_logs(runner::Runner& runner, std::vector<std
         for (auto const& ending : rotated) {
             add(node, places.log + ending, true);
         }
-        if (!places.output.empty()) {
-            add(node, places.output, true); // what kept it from beginning a log
+        for (auto const& output : places.outputs) {
+            add(node, output, true); // what kept it from beginning a log
         }
     }
     return inputs;

@@ -21,7 +21,7 @@ std::vector<std::string> command_lines(std::vector<procedure::Command> const& co
         } else if (command.cookie_of.empty() && !command.input.empty()) {
             input = fmt::format("printf %s {} | ", base::shell_word(command.input));
         } else if (!command.cookie_of.empty()) {
-            auto const file = runner.places(command.cookie_of).cookie;
+            auto const file = runner.cookie_file(command.cookie_of);
             input = runner.describe(command.cookie_of, std::vector<std::string>{"cat", file}) + " | ";
         }
         auto const& argv = std::get<std::vector<std::string>>(command.what);

@@ -34,16 +34,13 @@ struct Host {
                                   : text.substr(std::min(text.find('\n', text.size() - most), text.size() - 1) + 1);
     }
 
-    /// A node that is down cannot say where its files are.
+    /// A node that is down cannot say what it reads.
     maintenance::NodeConfig settings() const
     {
-        constexpr char const* k_usual_file = "/etc/rabbitmq/rabbitmq.conf";
-        constexpr std::uint64_t k_largest_file = 1U << 20U;
         auto const now = std::chrono::steady_clock::now();
         auto const answer = maintenance::read_node_configs(runner, {node}, now + (deadline - now) / 2, stop);
         auto const* const configs = management::value_of(answer);
-        return configs != nullptr ? configs->front()
-                                  : maintenance::config_in(k_usual_file, tail(k_usual_file, k_largest_file));
+        return configs != nullptr ? configs->front() : maintenance::read_config_files(runner, node, deadline, stop);
     }
 };
 
@@ -102,16 +99,20 @@ void Contents::add_hosts(runner::Runner& runner, std::vector<std::string> const&
         if (log_bytes == 0) {
             continue;
         }
-        auto const places = runner.places(node);
+        runner::Places places;
+        attempt("log of " + node, [&] { places = runner.places(node, deadline, m_session.stop); });
+        if (places.log.empty()) {
+            continue;
+        }
         start(
             "log of " + node, [host, places, log_bytes] { return host.tail(places.log, log_bytes); },
             [this, node](std::string const& text) { add(fmt::format("logs/{}.log", node), text); });
-        if (!places.output.empty()) { // what has kept it from beginning a log; often there is none
+        if (!places.outputs.empty()) { // what has kept it from beginning a log; often there is none
             start(
                 "output of " + node,
                 [host, places, log_bytes] {
                     try {
-                        return host.tail(places.output, log_bytes / 10 + 1);
+                        return host.tail(places.outputs.front(), log_bytes / 10 + 1);
                     } catch (base::Error const&) {
                         return std::string();
                     }

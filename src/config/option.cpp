@@ -63,8 +63,8 @@ std::vector<Option> const& options()
         {"runner.pod", "NAME", "pod of a node, for kubectl (default: the first part of its host name)", hosts, text},
         {"runner.namespace", "NAME", "namespace of the pods (default: from the kubectl configuration)", hosts, text},
         {"runner.context", "NAME", "context of docker or kubectl (default: the one that is current there)", hosts, text},
-        {"runner.log_folder", "FOLDER", "directory of the nodes' logs (default /var/log/rabbitmq)", hosts, text},
-        {"runner.home", "FOLDER", "directory of the Erlang cookie and the database (default /var/lib/rabbitmq)", hosts,
+        {"runner.log_folder", "FOLDER", "directory of the nodes' logs (default: where each node logs)", hosts, text},
+        {"runner.home", "FOLDER", "home directory of RabbitMQ's user (default /var/lib/rabbitmq)", hosts,
          text},
     };
     return table;

@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <set>
 #include <sstream>
 
 namespace rmqha::maintenance {
@@ -225,6 +226,37 @@ void add_boot_definitions(NodeConfig& config, std::string const& file, std::stri
     BootDefinitions definitions{file, *management::value_of(policies), *management::value_of(queues)};
     std::ranges::copy(*management::value_of(operators), std::back_inserter(definitions.policies));
     config.definitions.push_back(std::move(definitions));
+}
+
+NodeConfig read_config_files(runner::Runner& runner, std::string const& node, base::TimePoint deadline,
+                             base::Stop const& stop)
+{
+    constexpr std::uint64_t k_largest_file = 1U << 20U;
+    auto const places = runner.places(node, deadline, stop);
+    std::set<std::string> more;
+    if (!places.settings.empty()) {
+        auto const directory = places.settings.substr(0, places.settings.rfind('/') + 1);
+        std::istringstream found(
+            runner.run(node, {{"find", directory, "-maxdepth", "1", "-name", "*.conf"}, {}, deadline}, stop).output);
+        for (std::string file; std::getline(found, file);) {
+            more.insert(file);
+        }
+    }
+    std::vector<runner::FileEnd> files{
+        {places.config.empty() ? "/etc/rabbitmq/rabbitmq.conf" : places.config, k_largest_file}};
+    for (auto const& file : more) {
+        files.push_back({file, k_largest_file});
+    }
+    NodeConfig config{.node = node};
+    auto const texts = runner.read_all(node, files, deadline, stop);
+    for (std::size_t i = 0; i < files.size(); ++i) {
+        if (auto const* const error = std::get_if<base::Error>(&texts[i]); error == nullptr) {
+            add_config_file(config, files[i].path, std::get<std::string>(texts[i]));
+        } else if (error->code() != base::ExitCode::data || files.size() == 1) {
+            throw *error;
+        }
+    }
+    return config;
 }
 
 management::Answer<std::vector<NodeConfig>> read_node_configs(runner::Runner& runner,

@@ -56,6 +56,10 @@ NodeConfig config_in(std::string const& file, std::string_view conf);
 /// Adds the text of a definitions file, or the reason why it cannot be checked. Pure.
 void add_boot_definitions(NodeConfig& config, std::string const& file, std::string const& text);
 
+/// For a node that cannot be asked: its rabbitmq.conf and the files beside it. Throws as a Runner does.
+NodeConfig read_config_files(runner::Runner& runner, std::string const& node, base::TimePoint deadline,
+                             base::Stop const& stop);
+
 /// Has each node read its files as they are now, which is what its next boot will find. Throws Interrupted.
 management::Answer<std::vector<NodeConfig>> read_node_configs(runner::Runner& runner,
                                                               std::vector<std::string> const& nodes,

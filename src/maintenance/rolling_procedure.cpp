@@ -192,7 +192,8 @@ private:
         m_crashes = status.supervision && m_watches[node].has_crashed(*status.supervision);
         if (m_crashes) {
             auto const decision = recovery_of(node);
-            return !std::holds_alternative<procedure::Wait>(decision) && !std::holds_alternative<procedure::Done>(decision);
+            return !std::holds_alternative<procedure::Wait>(decision) &&
+                   !std::holds_alternative<procedure::Done>(decision);
         }
         bool const is_due = status.supervision && status.supervision->backing_off;
         m_missed = status.process != ProcessState::stopped || is_due ? 0 : m_missed + 1;
@@ -371,7 +372,7 @@ private:
     std::optional<Stuck> change_and_start(std::string const& node)
     {
         std::optional<Stuck> failed;
-        if (m_world.runner.places(node).platform == runner::Platform::host) { // to tell this boot from the last one
+        if (m_world.runner.platform(node) == runner::Platform::host) { // to tell this boot from the last one
             auto const before = recover::look_at(m_world.runner, node, m_world.clock.now() + 1min, m_world.stop);
             m_booted[node] = before.life.booted;
             m_watches[node] = runner::CrashWatch(before.supervision.value_or(runner::Supervision{}).run);

@@ -19,19 +19,14 @@ std::vector<procedure::Command> write_commands(HostFile const& file, std::string
 std::optional<std::string> read_host_file(runner::Runner& runner, std::string const& node, std::string const& path,
                                           base::TimePoint deadline, base::Stop const& stop)
 {
-    try {
-        std::string text;
-        auto const stream = runner.read(node, path);
-        for (auto block = stream->next(deadline, stop); !block.empty(); block = stream->next(deadline, stop)) {
-            text += block;
-        }
-        return text;
-    } catch (base::Error const& error) {
-        if (error.code() != base::ExitCode::data) { // else there is no such file
-            throw;
+    auto text = runner.read_all(node, {{path}}, deadline, stop).front();
+    if (auto const* const error = std::get_if<base::Error>(&text)) {
+        if (error->code() != base::ExitCode::data) { // else there is no such file
+            throw *error;
         }
         return std::nullopt;
     }
+    return std::get<std::string>(std::move(text));
 }
 
 } // namespace rmqha::membership

@@ -32,7 +32,8 @@ void add_files_of_root(Node& node, HostQuery const& query)
     }
     for (auto const& path : {places.data, places.data + "-feature_flags", places.data + "-plugins-expand",
                              places.data + ".pid", places.cookie, places.log}) {
-        if (!query({"find", "-H", path, "-user", "root", "!", "-name", "rmqha-*", "-print", "-quit"}).empty()) {
+        if (path.starts_with('/') &&
+            !query({"find", "-H", path, "-user", "root", "!", "-name", "rmqha-*", "-print", "-quit"}).empty()) {
             node.files_of_root.push_back(path);
         }
     }

@@ -1,6 +1,6 @@
 #include "recover/life.hpp"
 
-#include "logs/scanner.hpp"
+#include "logs/streams.hpp"
 #include "release/features.hpp"
 
 #include <algorithm>
@@ -86,13 +86,15 @@ bool Life::is_half_upgraded() const
 Life life_of(std::string_view log)
 {
     Life life;
-    logs::Scanner scanner([&](logs::Entry const& entry) {
-        for (auto const& event : logs::events_of(entry)) {
-            add(life, event);
-        }
-    });
-    scanner.take(log);
-    scanner.end();
+    logs::Streams streams(
+        [&](logs::Entry const& entry, std::size_t /*stream*/) {
+            for (auto const& event : logs::events_of(entry)) {
+                add(life, event);
+            }
+        },
+        {}); // the journal's times have their year
+    streams.take(log);
+    streams.end();
     life.join = join_in(log);
     if (auto const boot = log.rfind("configured log handlers are now ACTIVE"); boot != std::string_view::npos) {
         log.remove_prefix(boot);

@@ -35,18 +35,32 @@ std::string silence_of(base::Finished const& finished)
     return fmt::format("rabbitmqctl ended with {}: {}", finished.status, runner::complaint_in(finished));
 }
 
+/// Empty if it could not be read.
+std::string text_of(runner::FileText const& file)
+{
+    auto const* const text = std::get_if<std::string>(&file);
+    return text == nullptr ? "" : *text;
+}
+
+bool is_missing(runner::FileText const& file)
+{
+    auto const* const error = std::get_if<base::Error>(&file);
+    return error != nullptr && error->code() == base::ExitCode::data;
+}
+
 class Look {
 public:
     Look(runner::Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop)
         : m_runner(runner), m_deadline(deadline), m_stop(stop)
     {
         m_node.name = node;
+        m_node.places.platform = runner.platform(node);
     }
 
     Node take()
     {
         try {
-            m_node.places = m_runner.places(m_node.name);
+            m_node.places = m_runner.places(m_node.name, m_deadline, m_stop);
             auto status = m_runner.status(m_node.name, m_deadline, m_stop);
             m_node.process = status.process;
             m_node.supervision = std::move(status.supervision);
@@ -57,15 +71,11 @@ public:
             m_node.unreached = why.substr(why.starts_with(prefix) ? prefix.size() : 0);
             return m_node;
         }
-        auto const& places = m_node.places;
-        m_node.life = life_of(text_of(places.log, k_log_size, &m_node.no_log).value_or(""));
-        read_cookie();
-        read_mnesia();
-        std::istringstream given_up(text_of(given_up_file(places), k_small_file).value_or(""));
-        m_node.gave_up.assign(std::istream_iterator<std::string>(given_up), {});
+        read_files();
         auto const supervision = m_node.supervision.value_or(runner::Supervision{});
         if (m_node.process == ProcessState::stopped || (supervision.starting && supervision.restarts > 0)) {
-            read_last_words();
+            m_node.output = runner::read_startup_output(m_runner, m_node.name, m_node.places, m_deadline, m_stop);
+            m_node.last_words = runner::last_words_in(m_node.output);
         }
         // The broker's tools take a second of processor time each: a node that boots is not asked all the time.
         auto& state = m_node.life.state;
@@ -88,37 +98,31 @@ public:
     }
 
 private:
-    std::string read(std::string const& path, std::uint64_t most)
+    void read_files()
     {
-        std::string text;
-        auto const stream = m_runner.read(m_node.name, path, most);
-        for (auto block = stream->next(m_deadline, m_stop); !block.empty(); block = stream->next(m_deadline, m_stop)) {
-            text += block;
+        auto const& places = m_node.places;
+        auto const& data = places.data;
+        auto const texts = m_runner.read_all(m_node.name,
+                                             {{places.log, k_log_size},
+                                              {places.cookie, k_small_file},
+                                              {given_up_file(places), k_small_file},
+                                              {data + "/nodes_running_at_shutdown", k_small_file},
+                                              {data + "-feature_flags", k_small_file},
+                                              {data + "/cluster_nodes.config", k_small_file}},
+                                             m_deadline, m_stop);
+        m_node.life = life_of(text_of(texts[0]));
+        if (auto const* const error = std::get_if<base::Error>(texts.data())) {
+            m_node.no_log = error->what();
         }
-        return text;
-    }
-
-    /// Nothing when it cannot be read; `problem` then gets the reason.
-    std::optional<std::string> text_of(std::string const& path, std::uint64_t most, std::string* problem = nullptr)
-    {
-        try {
-            return read(path, most);
-        } catch (base::Error const& error) {
-            if (problem != nullptr) {
-                *problem = error.what();
-            }
-            return std::nullopt;
-        }
-    }
-
-    void read_last_words()
-    {
-        try {
-            auto const& output = m_node.places.output;
-            m_node.output = output.empty() ? m_runner.startup_output(m_node.name, m_deadline, m_stop)
-                                           : runner::last_run_in(read(output, runner::k_output_size));
-            m_node.last_words = runner::last_words_in(m_node.output);
-        } catch (base::Error const&) { // they only add to the reason
+        m_node.cookie = text_of(texts[1]);
+        m_node.cookie.erase(m_node.cookie.find_last_not_of("\r\n") + 1); // an editor's, or echo's: Erlang ignores it
+        m_node.lacks_cookie = is_missing(texts[1]);
+        std::istringstream given_up(text_of(texts[2]));
+        m_node.gave_up.assign(std::istream_iterator<std::string>(given_up), {});
+        if (auto const* const error = std::get_if<base::Error>(&texts[3]); error == nullptr) {
+            read_mnesia(text_of(texts[3]), text_of(texts[4]), text_of(texts[5]));
+        } else if (!is_missing(texts[3])) {
+            m_node.no_database = error->what();
         }
     }
 
@@ -134,41 +138,22 @@ private:
         }
     }
 
-    void read_cookie()
-    {
-        try {
-            m_node.cookie = read(m_node.places.cookie, k_small_file);
-        } catch (base::Error const& error) {
-            m_node.lacks_cookie = error.code() == base::ExitCode::data; // there is no such file
-        }
-        m_node.cookie.erase(m_node.cookie.find_last_not_of("\r\n") + 1); // an editor's, or echo's: Erlang ignores it
-    }
-
     /// What Mnesia goes by when the node starts. While it starts, for some seconds, the list lacks the node itself; so
     /// does what is left of it with Khepri.
-    void read_mnesia()
+    void read_mnesia(std::string const& running_nodes, std::string const& flags, std::string const& cluster_nodes)
     {
         auto const names = [](std::string const& text) {
             return logs::node_names(text.substr(0, text.find(']')), SIZE_MAX);
         };
-        auto const& data = m_node.places.data;
-        try {
-            auto running = names(read(data + "/nodes_running_at_shutdown", k_small_file));
-            if (!contains(running, m_node.name)) {
-                auto const flags = text_of(data + "-feature_flags", k_small_file).value_or("");
-                if (flags.find("khepri_db") != std::string::npos) {
-                    return;
-                }
-                running.push_back(m_node.name);
+        auto running = names(running_nodes);
+        if (!contains(running, m_node.name)) {
+            if (flags.find("khepri_db") != std::string::npos) {
+                return;
             }
-            m_node.outlived_by = std::move(running);
-            // {[rabbit@a,rabbit@b],[rabbit@a]}: all, those with a disk
-            m_node.members = names(text_of(data + "/cluster_nodes.config", k_small_file).value_or(""));
-        } catch (base::Error const& error) {
-            if (error.code() != base::ExitCode::data) { // else there is no such file
-                m_node.no_database = error.what();
-            }
+            running.push_back(m_node.name);
         }
+        m_node.outlived_by = std::move(running);
+        m_node.members = names(cluster_nodes); // {[rabbit@a,rabbit@b],[rabbit@a]}: all, those with a disk
     }
 
     bool has_message_stores()
@@ -188,6 +173,9 @@ private:
         try {
             m_node.has_data = offline({"test", "-d", data}).status == 0 &&
                               offline({"find", data + "/.", "-maxdepth", "0", "-empty"}).output.empty();
+            if (!m_node.has_data && m_node.no_database.empty()) {
+                m_node.no_database = m_node.places.doubt;
+            }
         } catch (base::Error const& error) {
             if (m_node.places.platform != runner::Platform::kubernetes) { // there, look_around() goes by its claim
                 m_node.no_database = error.what();

@@ -20,8 +20,8 @@ public:
 
     /// All of them at once. Whoever was started, and is not seen to run, gets some looks more: a process is not seen
     /// while it becomes another program, nor before systemd gets round to starting it.
-    /// On a host, only a run that ends from now on makes a crash loop: the next comes within seconds, not minutes as in a
-    /// container, and will show whether the cause has been mended.
+    /// On a host, only a run that ends from now on makes a crash loop: the next comes within seconds, not minutes as in
+    /// a container, and will show whether the cause has been mended.
     Facts look(std::vector<std::string> const& nodes);
 
     /// See recover::look_around().
@@ -48,10 +48,10 @@ private:
     procedure::World const& m_world;
     Tried m_tried;
     std::map<std::string, std::optional<logs::Time>> m_booted; ///< when each had, at the last look
-    std::set<std::string> m_gone;                      ///< nodes whose process has surely ended since they were started
-    std::map<std::string, std::string> m_runs;         ///< of nodes on hosts, at the last look
+    std::set<std::string> m_gone;              ///< nodes whose process has surely ended since they were started
+    std::map<std::string, std::string> m_runs; ///< of nodes on hosts, at the last look
     std::map<std::string, runner::CrashWatch> m_watches; ///< of nodes that do not serve, since their last step
-    std::map<std::string, base::TimePoint> m_failures; ///< when each problem was first seen
+    std::map<std::string, base::TimePoint> m_failures;   ///< when each problem was first seen
     std::optional<base::TimePoint> m_stuck_since;
 };
 

@@ -232,8 +232,7 @@ Stuck stuck_before_log(Facts const& facts, Node node, Tried const& tried)
     }
     remedy.push_back(!node.last_words.empty() ? "Its last output:\n" + node.last_words
                      : is_on_host(node)
-                         ? fmt::format("Check the journal of its service: journalctl -u rabbitmq-server on the host of {}.",
-                                       node.name)
+                         ? "Check its service: " + node.places.status_command
                          : "Check its container: " + node.places.status_command);
     return {node.name, trouble ? trouble_text(*trouble) : std::string("exited before it wrote to its log"),
             fmt::format("{}", fmt::join(remedy, "\n"))};

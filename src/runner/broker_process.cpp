@@ -32,7 +32,9 @@ std::string live_pid_in(HostQuery const& ask, std::string const& node, std::stri
 
 ProcessState state_by_letter(std::string const& state)
 {
-    return state.starts_with('Z') ? ProcessState::stopped : state.starts_with('T') ? ProcessState::paused : ProcessState::running;
+    return state.starts_with('Z')   ? ProcessState::stopped
+           : state.starts_with('T') ? ProcessState::paused
+                                    : ProcessState::running;
 }
 
 /// The host sees the processes of its containers, which have one more id there.
@@ -55,19 +57,20 @@ std::optional<BrokerProcess> BrokerProcesses::find(std::string const& node, base
     HostQuery const ask = [&](std::vector<std::string> argv) {
         return m_access.run(node, {.argv = std::move(argv), .input = {}, .deadline = deadline}, stop);
     };
-    if (auto const pid = live_pid_in(ask, node, pid_file(node)); !pid.empty()) {
+    auto const file = m_places.configured(node, deadline, stop).pid_file;
+    if (auto const pid = live_pid_in(ask, node, file); !pid.empty()) {
         return BrokerProcess{.pid = pid, .in_pid_file = true};
     }
     auto const brokers = brokers_in(ask({"pgrep", "-a", "beam"}).output, m_home);
     for (auto const& pid : brokers) {
         if (!runs_in_container(ask, pid) &&
             !names_other_node(ask({"cat", fmt::format("/proc/{}/environ", pid)}).output, node) &&
-            !is_in_a_pid_file(ask, m_home + "/mnesia", pid)) {
+            !is_in_a_pid_file(ask, file.substr(0, file.rfind('/') + 1), pid)) {
             return BrokerProcess{.pid = pid, .in_pid_file = false};
         }
     }
     // It may have written its file just now, and was then taken for another node.
-    auto const pid = brokers.empty() ? "" : live_pid_in(ask, node, pid_file(node));
+    auto const pid = brokers.empty() ? "" : live_pid_in(ask, node, file);
     return pid.empty() ? std::nullopt : std::optional(BrokerProcess{.pid = pid, .in_pid_file = true});
 }
 
@@ -81,7 +84,7 @@ ProcessState BrokerProcesses::state_of(std::string const& node, std::string cons
 
 std::string BrokerProcesses::pid_file(std::string const& node) const
 {
-    return fmt::format("{}/mnesia/{}.pid", m_home, node);
+    return m_places.known(node).pid_file;
 }
 
 std::vector<std::string> process_list_command()

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "runner/host_access.hpp"
+#include "runner/host_places.hpp"
 
 #include <optional>
 #include <string>
@@ -18,8 +18,11 @@ struct BrokerProcess {
 /// started, and removes it when its shutdown begins, so the file alone is not enough. Throws as a Runner does.
 class BrokerProcesses {
 public:
-    /// `home`: of the user that runs RabbitMQ. `access` must outlive this.
-    BrokerProcesses(HostAccess const& access, std::string home) : m_access(access), m_home(std::move(home)) {}
+    /// `home`: of the user that runs RabbitMQ. `access` and `places` must outlive this.
+    BrokerProcesses(HostAccess const& access, HostPlaces& places, std::string home)
+        : m_access(access), m_places(places), m_home(std::move(home))
+    {
+    }
 
     /// Throws Error(denied) if the pid file may not be read.
     std::optional<BrokerProcess> find(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const;
@@ -29,6 +32,7 @@ public:
 
 private:
     HostAccess const& m_access;
+    HostPlaces& m_places;
     std::string m_home;
 };
 

@@ -65,15 +65,21 @@ public:
         return {!machine ? ProcessState::stopped : machine->paused ? ProcessState::paused : ProcessState::running};
     }
 
-    Places places(std::string const& node) const override
+    std::string cookie_file(std::string const& node) const override
+    {
+        auto cluster = local::require_manifest(m_name);
+        return cluster.folder / local::cookie_file_of(local::find_node(cluster, node));
+    }
+
+    Places places(std::string const& node, base::TimePoint /*deadline*/, base::Stop const& /*stop*/) override
     {
         auto cluster = local::require_manifest(m_name);
         auto const& one = local::find_node(cluster, node);
         auto const& folder = cluster.folder;
         return {.log = folder / local::log_file_of(one),
-                .output = folder / local::output_file_of(one),
+                .outputs = {folder / local::output_file_of(one)},
                 .data = folder / "data" / one.name,
-                .cookie = folder / local::cookie_file_of(one),
+                .cookie = cookie_file(node),
                 .settings = folder / local::settings_folder_of(one) / "90-rmqha.conf"};
     }
 

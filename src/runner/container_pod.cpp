@@ -81,7 +81,10 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout)
     auto const reason = text_at(status, exited ? "/state/terminated/reason" : "/state/waiting/reason");
     bool const has_exited = exited || !part_at(status, "/lastState/terminated").is_null();
     Supervision const supervision{.supervisor = "Kubernetes",
-                                  .state = deleted ? "Terminating" : running ? "Running" : reason.empty() ? "Pending" : reason,
+                                  .state = deleted          ? "Terminating"
+                                           : running        ? "Running"
+                                           : reason.empty() ? "Pending"
+                                                            : reason,
                                   .result = exit_text(code.is_number_integer() ? code.get<int>() : 0),
                                   .run = text_at(status, "/containerID"),
                                   .restarts = restarts,

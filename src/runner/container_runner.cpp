@@ -123,15 +123,26 @@ public:
         return machine.empty() ? "" : run_tool(m_tool->zone_of(machine), node, deadline, stop);
     }
 
-    Places places(std::string const& node) const override
+    Platform platform(std::string const& /*node*/) const override
+    {
+        return m_pods ? Platform::kubernetes : Platform::docker;
+    }
+
+    std::string cookie_file(std::string const& node) const override { return places_of(node).cookie; }
+
+    Places places(std::string const& node, base::TimePoint /*deadline*/, base::Stop const& /*stop*/) override
+    {
+        return places_of(node);
+    }
+
+    Places places_of(std::string const& node) const
     {
         bool const is_output = m_containers.log_folder.empty();
         return {.log = is_output ? typed(m_tool->logs(node, UINT64_MAX, Log::current))
                                  : fmt::format("{}/{}.log", m_containers.log_folder, node),
-                .output = {},
                 .data = fmt::format("{}/mnesia/{}", m_containers.home, node),
                 .cookie = m_containers.home + "/.erlang.cookie",
-                .platform = m_pods ? Platform::kubernetes : Platform::docker,
+                .platform = platform(node),
                 .log_is_output = is_output,
                 .status_command = typed(m_tool->status(node)),
                 .pod = m_tool->pod_of(node)};
@@ -273,7 +284,7 @@ private:
             settle(finished, node);
             require_read(finished, node, path);
         };
-        if (auto const where = places(node); where.log_is_output && path == where.log) {
+        if (auto const where = places_of(node); where.log_is_output && path == where.log) {
             std::deque<ChainedStream::Part> parts{{own_command(m_tool->logs(node, most, Log::current)), checked}};
             if (now.has_previous_log) { // the kubelet may have deleted it, which is no failure
                 parts.push_front({own_command(m_tool->logs(node, most, Log::previous)), [](base::Finished&) {}});

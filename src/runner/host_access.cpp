@@ -126,7 +126,8 @@ std::vector<base::RunResult> HostAccess::run_all(std::string const& node, std::v
 
 std::unique_ptr<Stream> HostAccess::read(std::string const& node, std::string const& path, Words const& command) const
 {
-    auto const check = [node, path, program = command.at(0), destination = destination_of(node)](base::Finished& finished) {
+    auto const check = [node, path, program = command.at(0),
+                        destination = destination_of(node)](base::Finished& finished) {
         settle(finished, node, destination, program);
         require_read(finished, node, path);
     };

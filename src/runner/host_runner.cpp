@@ -2,11 +2,11 @@
 #include "runner/make.hpp"
 #include "runner/service.hpp"
 #include "runner/ssh.hpp"
-#include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
 
 #include "base/error.hpp"
+#include "runner/host_places.hpp"
 
 #include <fmt/format.h>
 
@@ -24,7 +24,8 @@ public:
     HostRunner(config::Settings const& settings, OwnCommands const& own, std::shared_ptr<tunnel::SshMasters> masters)
         : m_settings(settings.runner),
           m_access(settings, std::move(masters)),
-          m_service(make_service(m_settings, own, m_access))
+          m_places(m_access, m_settings, own.start),
+          m_service(make_service(m_settings, own, m_access, m_places))
     {
     }
 
@@ -45,24 +46,37 @@ public:
         return m_service->status(node, deadline, stop);
     }
 
-    std::string startup_output(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
-    {
-        return read_startup_output(m_access, m_settings, node, deadline, stop);
-    }
+    std::string cookie_file(std::string const& /*node*/) const override { return m_settings.home + "/.erlang.cookie"; }
 
-    Places places(std::string const& node) const override
+    Places places(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
-        return {.log = fmt::format("{}/{}.log", m_settings.log_folder, node),
-                .output = {}, // see startup_output()
-                .data = fmt::format("{}/mnesia/{}", m_settings.home, node),
-                .cookie = m_settings.home + "/.erlang.cookie",
-                .settings = "/etc/rabbitmq/conf.d/90-rmqha.conf",
-                .status_command = m_access.typed(node, {"systemctl", "status", m_settings.service})};
+        return m_places.actual(node, [&] { return status(node, deadline, stop); }, deadline, stop);
     }
 
     std::unique_ptr<Stream> read(std::string const& node, std::string const& path, std::uint64_t most) override
     {
-        return m_access.read(node, path, in_english(tail_of(path, most)));
+        return m_access.read(node, path, command_to_read({path, most}));
+    }
+
+    std::vector<FileText> read_all(std::string const& node, std::vector<FileEnd> const& files, base::TimePoint deadline,
+                                   base::Stop const& stop) override
+    {
+        std::vector<HostAccess::Words> commands;
+        std::ranges::transform(files, std::back_inserter(commands), [this](auto const& file) { return command_to_read(file); });
+        std::vector<FileText> texts;
+        try {
+            for (auto const& result : m_access.run_all(node, commands, deadline, stop)) {
+                texts.push_back(text_read(result, node, files.at(texts.size()).path));
+            }
+        } catch (Error const& error) {
+            texts.assign(files.size(), error);
+        }
+        return texts;
+    }
+
+    std::unique_ptr<Stream> read_journal(std::string const& node, std::vector<std::string> const& options) override
+    {
+        return m_access.read(node, "the journal", journalctl(options));
     }
 
     std::string describe(std::string const& node, std::vector<std::string> const& argv) const override
@@ -73,8 +87,25 @@ public:
     std::string describe(std::string const& node, Act act) const override { return m_service->describe(node, act); }
 
 private:
+    HostAccess::Words journalctl(std::vector<std::string> options) const
+    {
+        // Without -a, lines with colours are left out.
+        options.insert(options.begin(), {"journalctl", "-qa", "-o", "short-iso-precise", "-u", m_settings.service});
+        return options;
+    }
+
+    HostAccess::Words command_to_read(FileEnd const& file) const
+    {
+        constexpr std::uint64_t k_line_size = 200;
+        constexpr std::uint64_t k_most_lines = 500'000;
+        return file.path == m_places.journal()
+                   ? journalctl({"-n", std::to_string(std::min(file.most / k_line_size + 1, k_most_lines))})
+                   : in_english(tail_of(file.path, file.most));
+    }
+
     config::RunnerSettings const m_settings;
     HostAccess const m_access;
+    HostPlaces m_places;
     std::unique_ptr<Service> const m_service;
 };
 

@@ -41,8 +41,9 @@ enum class Platform {
 
 /// Where a node keeps what matters when it does not start.
 struct Places {
-    std::string log;           ///< "/var/log/rabbitmq/rabbit@a.log"
-    std::string output;        ///< what it said before it had a log; empty: not kept in a file
+    std::string log; ///< "/var/log/rabbitmq/rabbit@a.log"
+    /// Files that may have what it printed before it had a log; those of standard output first.
+    std::vector<std::string> outputs = {};
     std::string data;          ///< the folder of its database: "/var/lib/rabbitmq/mnesia/rabbit@a"
     std::string cookie;        ///< the file of its Erlang cookie
     std::string settings = {}; ///< a file of settings that rmqha may write, read beside the node's own rabbitmq.conf
@@ -52,6 +53,15 @@ struct Places {
     bool log_is_output = false;
     std::string status_command = {}; ///< shows how its service, container or pod is doing
     std::string pod = {};            ///< its name; empty on other platforms
+
+    // Only on a host:
+    std::string config = {};       ///< its rabbitmq.conf
+    std::string pid_file = {};
+    std::string unit = {};         ///< of systemd; empty if there is none
+    bool unit_has_journal = false; ///< the node's standard output goes there
+    bool log_is_journal = false;   ///< `log` is the command line that prints it
+    bool is_confirmed = false;     ///< by the running node; else all this is from its configuration
+    std::string doubt = {};        ///< why `data` may be wrong; empty: there is no reason
 };
 
 /// How Docker or Kubernetes has set up a node's container.
@@ -75,6 +85,14 @@ struct Status {
     std::string pid{};                            ///< on a host, if it is known
     std::optional<std::chrono::seconds> uptime{}; ///< of that process
 };
+
+/// The last `most` bytes of a file.
+struct FileEnd {
+    std::string path;
+    std::uint64_t most = UINT64_MAX;
+};
+/// Error(data) if there is no such file.
+using FileText = std::variant<std::string, base::Error>;
 
 /// A file on a node's host, as it comes: never more than a block of it is held.
 class Stream {
@@ -131,18 +149,20 @@ public:
     {
         return {};
     }
-    /// The end of what a recent start printed outside the log, where Places::output names no file. Empty: not known.
-    virtual std::string startup_output(std::string const& /*node*/, base::TimePoint /*deadline*/,
-                                       base::Stop const& /*stop*/)
-    {
-        return {};
-    }
 
-    virtual Places places(std::string const& node) const = 0;
+    virtual Platform platform(std::string const& /*node*/) const { return Platform::host; }
+    /// As in places(), but nothing is asked.
+    virtual std::string cookie_file(std::string const& node) const = 0;
+    virtual Places places(std::string const& node, base::TimePoint deadline, base::Stop const& stop) = 0;
     /// The last `most` bytes of a file; all of a shorter one. Docker reads the home of a stopped container, too. The
     /// log of a pod begins with that of its previous container, if Kubernetes has restarted it.
     virtual std::unique_ptr<Stream> read(std::string const& node, std::string const& path,
                                          std::uint64_t most = UINT64_MAX) = 0;
+    /// Reads several small files, on a host in one go.
+    virtual std::vector<FileText> read_all(std::string const& node, std::vector<FileEnd> const& files,
+                                           base::TimePoint deadline, base::Stop const& stop);
+    /// Only where Places::unit is not empty: what `journalctl` prints with these options.
+    virtual std::unique_ptr<Stream> read_journal(std::string const& node, std::vector<std::string> const& options);
 
     /// The command line that a person would type here for the same, quoted for a shell.
     virtual std::string describe(std::string const& node, std::vector<std::string> const& argv) const = 0;

@@ -36,8 +36,8 @@ Status status_of_node(BrokerProcesses const& processes, std::string const& node,
 
 class Systemd final : public Service {
 public:
-    Systemd(RunnerSettings settings, HostAccess const& access)
-        : m_settings(std::move(settings)), m_access(access), m_processes(access, m_settings.home)
+    Systemd(RunnerSettings settings, HostAccess const& access, HostPlaces& places)
+        : m_settings(std::move(settings)), m_access(access), m_processes(access, places, m_settings.home)
     {
     }
 
@@ -155,9 +155,9 @@ private:
 /// The user's command starts the node, and may stop it; signals do the rest.
 class OwnService final : public Service {
 public:
-    OwnService(RunnerSettings const& settings, OwnCommands const& own, HostAccess const& access)
+    OwnService(RunnerSettings const& settings, OwnCommands const& own, HostAccess const& access, HostPlaces& places)
         : m_access(access),
-          m_processes(access, settings.home),
+          m_processes(access, places, settings.home),
           m_start(parse_words(own.start, "--runner-start")),
           m_stop(own.stop.empty() ? Words{} : parse_words(own.stop, "--runner-stop"))
     {
@@ -238,16 +238,17 @@ private:
 
 } // namespace
 
-std::unique_ptr<Service> make_service(RunnerSettings const& settings, OwnCommands const& own, HostAccess const& access)
+std::unique_ptr<Service> make_service(RunnerSettings const& settings, OwnCommands const& own, HostAccess const& access,
+                                      HostPlaces& places)
 {
     if (!own.start.empty()) {
-        return std::make_unique<OwnService>(settings, own, access);
+        return std::make_unique<OwnService>(settings, own, access, places);
     }
     if (!own.stop.empty()) {
         throw Error(ExitCode::usage, "--runner-stop: requires --runner-start, which starts the node again",
                     "Give both, or neither to use systemd.");
     }
-    return std::make_unique<Systemd>(settings, access);
+    return std::make_unique<Systemd>(settings, access, places);
 }
 
 } // namespace rmqha::runner

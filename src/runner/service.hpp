@@ -1,6 +1,6 @@
 #pragma once
 
-#include "runner/host_access.hpp"
+#include "runner/host_places.hpp"
 #include "runner/make.hpp"
 
 #include <memory>
@@ -23,8 +23,8 @@ public:
 };
 
 /// systemd, or the user's own commands where there are any. Throws Error(usage) when those are of no use.
-/// `access` must outlive it.
+/// `access` and `places` must outlive it.
 std::unique_ptr<Service> make_service(config::RunnerSettings const& settings, OwnCommands const& own,
-                                      HostAccess const& access);
+                                      HostAccess const& access, HostPlaces& places);
 
 } // namespace rmqha::runner

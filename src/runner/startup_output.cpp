@@ -1,7 +1,5 @@
 #include "runner/startup_output.hpp"
 
-#include "runner/tool.hpp"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -97,32 +95,34 @@ std::string last_words_in(std::string const& output)
     return failure.empty() ? final_lines(output) : failure;
 }
 
-std::string read_startup_output(HostAccess const& access, config::RunnerSettings const& settings,
-                                std::string const& node, base::TimePoint deadline, base::Stop const& stop)
+std::string read_startup_output(Runner& runner, std::string const& node, Places const& places, base::TimePoint deadline,
+                                base::Stop const& stop)
 {
+    constexpr std::uint64_t k_output_size = 32768; // a crash report alone has some kilobytes
     auto const output_of = [&](std::vector<std::string> argv) {
         try {
-            return access.run(node, {.argv = std::move(argv), .input = {}, .deadline = deadline}, stop).output;
+            return runner.run(node, {.argv = std::move(argv), .input = {}, .deadline = deadline}, stop).output;
         } catch (base::Error const&) { // the caller has other evidence
             return std::string();
         }
     };
-    // Of the packages' wrapper script, and of Debian's unit. Standard output comes first: only it names a bad setting.
-    std::vector<std::string> find{"find"};
-    for (auto const* const name : {"startup_log", "rabbitmq-server.log", "startup_err", "rabbitmq-server.error.log"}) {
-        find.push_back(fmt::format("{}/{}", settings.log_folder, name));
-    }
-    find.insert(find.end(), {"-mmin", "-10", "-size", "+0"});
-    std::string text;
-    for (auto const& file : split_output(output_of(find))) {
-        text = last_run_in(output_of(tail_of(file, k_output_size)));
-        if (!boot_failure_in(text).empty()) {
-            return text;
+    std::vector<FileEnd> files;
+    if (auto find = places.outputs; !find.empty()) {
+        find.insert(find.begin(), "find");
+        find.insert(find.end(), {"-mmin", "-10", "-size", "+0"});
+        for (auto const& file : split_output(output_of(find))) {
+            files.push_back({file, k_output_size});
         }
     }
-    if (text.empty()) { // without systemd's own lines
-        auto const unit = settings.service + (settings.service.ends_with(".service") ? "" : ".service");
-        text = last_run_in(output_of({"journalctl", "-qa", "_SYSTEMD_UNIT=" + unit, "-n", "300", "-o", "cat"}));
+    std::string text;
+    for (auto const& read : files.empty() ? std::vector<FileText>() : runner.read_all(node, files, deadline, stop)) {
+        if (auto const* const all = std::get_if<std::string>(&read); all != nullptr && boot_failure_in(text).empty()) {
+            text = last_run_in(*all);
+        }
+    }
+    if (text.empty() && places.unit_has_journal) { // by this field, systemd's own lines are left out
+        auto const unit = "_SYSTEMD_UNIT=" + places.unit + (places.unit.ends_with(".service") ? "" : ".service");
+        text = last_run_in(output_of({"journalctl", "-qa", "-o", "cat", "--since=-10min", "-n", "300", unit}));
     }
     return text;
 }

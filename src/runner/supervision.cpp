@@ -13,7 +13,8 @@ std::string to_text(Supervision const& supervision)
         text += "; its last run ended with " + supervision.result;
     }
     if (supervision.restarts > 0) {
-        text += supervision.restarts == 1 ? "; restarted once" : fmt::format("; restarted {} times", supervision.restarts);
+        text +=
+            supervision.restarts == 1 ? "; restarted once" : fmt::format("; restarted {} times", supervision.restarts);
     }
     return text;
 }

@@ -15,14 +15,14 @@ struct Autostart {
 
 /// What systemd, Docker or Kubernetes reports of a node's process.
 struct Supervision {
-    std::string supervisor{};   ///< "systemd", "Docker" or "Kubernetes"
-    std::string state{};        ///< in its own words: "activating (auto-restart)", "exited", "CrashLoopBackOff"
-    std::string result{};       ///< how the last run has failed: "exit status 1", "signal 9"; empty if not, or not known
-    std::string run{};          ///< differs after each start
-    unsigned restarts = 0;      ///< automatic ones
-    bool starting = false;      ///< the process has not yet reported that it is ready; only systemd is told that
-    bool backing_off = false;   ///< it has exited, and waits for its next automatic restart
-    bool out_of_memory = false; ///< the kernel killed it for that reason, the last time it exited
+    std::string supervisor{}; ///< "systemd", "Docker" or "Kubernetes"
+    std::string state{};      ///< in its own words: "activating (auto-restart)", "exited", "CrashLoopBackOff"
+    std::string result{};     ///< how the last run has failed: "exit status 1", "signal 9"; empty if not, or not known
+    std::string run{};        ///< differs after each start
+    unsigned restarts = 0;    ///< automatic ones
+    bool starting = false;    ///< the process has not yet reported that it is ready; only systemd is told that
+    bool backing_off = false; ///< it has exited, and waits for its next automatic restart
+    bool out_of_memory = false;           ///< the kernel killed it for that reason, the last time it exited
     std::optional<Autostart> autostart{}; ///< of a systemd unit that can be enabled
 };
 

@@ -65,15 +65,15 @@ std::optional<Supervision> supervision_of(UnitProperties const& properties, std:
     }
     auto const state = get("ActiveState");
     auto const detail = get("SubState");
-    Supervision supervision{
-        .supervisor = "systemd",
-        .state = detail == state ? state : fmt::format("{} ({})", state, detail),
-        .result = unit_result(properties),
-        .run = get("ExecMainStartTimestampMonotonic"),
-        .restarts = static_cast<unsigned>(base::parse_integer(get("NRestarts"), 0, INT32_MAX).value_or(0)),
-        .starting = state == "activating",
-        .backing_off = detail == "auto-restart",
-        .out_of_memory = get("Result") == "oom-kill"};
+    Supervision supervision{.supervisor = "systemd",
+                            .state = detail == state ? state : fmt::format("{} ({})", state, detail),
+                            .result = unit_result(properties),
+                            .run = get("ExecMainStartTimestampMonotonic"),
+                            .restarts =
+                                static_cast<unsigned>(base::parse_integer(get("NRestarts"), 0, INT32_MAX).value_or(0)),
+                            .starting = state == "activating",
+                            .backing_off = detail == "auto-restart",
+                            .out_of_memory = get("Result") == "oom-kill"};
     if (auto const file = get("UnitFileState"); file == "enabled" || file == "disabled" || file == "enabled-runtime") {
         supervision.autostart = {.enabled = file == "enabled",
                                  .enable = {"systemctl", "enable", unit},

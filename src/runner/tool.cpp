@@ -89,6 +89,19 @@ void require_read(base::Finished const& finished, std::string const& node, std::
     throw Error(ExitCode::unavailable, what, "The file may exist: check its disk.");
 }
 
+FileText text_read(base::RunResult const& result, std::string const& node, std::string const& path)
+{
+    if (auto const* const error = std::get_if<Error>(&result)) {
+        return *error;
+    }
+    try {
+        require_read(std::get<base::Finished>(result), node, path);
+    } catch (Error const& error) {
+        return error;
+    }
+    return std::get<base::Finished>(result).output;
+}
+
 std::string complaint_in(base::Finished const& finished)
 {
     auto const& text = finished.errors.empty() ? finished.output : finished.errors;

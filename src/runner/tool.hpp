@@ -32,6 +32,9 @@ std::vector<std::string> in_english(std::vector<std::string> argv);
 /// unavailable.
 void require_read(base::Finished const& finished, std::string const& node, std::string const& path);
 
+/// The text that such a command has printed, or the Error of require_read().
+FileText text_read(base::RunResult const& result, std::string const& node, std::string const& path);
+
 /// Why a program failed, by its errors, or by its output if it has none: RabbitMQ's tools begin with "Error: …", and go
 /// on with advice or their usage; of others it is the last line. Pure.
 std::string complaint_in(base::Finished const& finished);

@@ -42,7 +42,7 @@ recover::Node node_on(Cluster const& cluster, unsigned i)
     auto const& files = host.files;
     recover::Node node;
     node.name = name_of(i);
-    node.places = {.log = "/log", .output = "", .data = "/data", .cookie = "/cookie"};
+    node.places = {.log = "/log", .data = "/data", .cookie = "/cookie"};
     if (host.power != Power::on) {
         node.unreached = "no route";
         return node;

@@ -145,16 +145,20 @@ std::optional<runner::Container> FakeRunner::container(std::string const& node, 
     return found == m_containers.end() ? std::nullopt : std::optional(found->second.second);
 }
 
-runner::Places FakeRunner::places(std::string const& node) const
+runner::Platform FakeRunner::platform(std::string const& node) const
 {
     auto const found = m_containers.find(node);
-    bool const contained = found != m_containers.end();
+    return found == m_containers.end() ? runner::Platform::host : found->second.first;
+}
+
+runner::Places FakeRunner::places(std::string const& node, base::TimePoint /*deadline*/, base::Stop const& /*stop*/)
+{
+    bool const contained = m_containers.contains(node);
     return {.log = "/var/log/rabbitmq/" + node + ".log",
-            .output = "",
             .data = "/var/lib/rabbitmq/mnesia/" + node,
-            .cookie = "/var/lib/rabbitmq/.erlang.cookie",
+            .cookie = cookie_file(node),
             .settings = "/etc/rabbitmq/conf.d/90-rmqha.conf",
-            .platform = contained ? found->second.first : runner::Platform::host,
+            .platform = platform(node),
             .log_is_output = contained,
             .status_command = contained ? "inspect " + node : ""};
 }

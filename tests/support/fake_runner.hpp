@@ -33,7 +33,9 @@ public:
     std::optional<runner::Container> container(std::string const& node, base::TimePoint deadline,
                                                base::Stop const& stop) override;
     /// As Debian has them.
-    runner::Places places(std::string const& node) const override;
+    runner::Places places(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override;
+    runner::Platform platform(std::string const& node) const override;
+    std::string cookie_file(std::string const& /*node*/) const override { return "/var/lib/rabbitmq/.erlang.cookie"; }
     std::unique_ptr<runner::Stream> read(std::string const& node, std::string const& path, std::uint64_t most) override;
     std::string describe(std::string const& node, std::vector<std::string> const& argv) const override;
     std::string describe(std::string const& node, runner::Act act) const override;

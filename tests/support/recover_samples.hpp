@@ -34,7 +34,7 @@ inline recover::Facts well_cluster()
     for (auto const& name : names) {
         recover::Node node;
         node.name = name;
-        node.places = {.log = "/log/" + name, .output = "", .data = "/data/" + name, .cookie = "/home/cookie"};
+        node.places = {.log = "/log/" + name, .data = "/data/" + name, .cookie = "/home/cookie"};
         node.process = runner::ProcessState::running;
         node.serves = true;
         node.members = node.running = names;

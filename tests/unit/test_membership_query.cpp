@@ -101,7 +101,8 @@ TEST_CASE("a query that hangs is run once more, but not after the deadline", "[m
 TEST_CASE("why a host cannot be reached does not repeat the name of its node", "[members]")
 {
     struct : test::FakeRunner {
-        runner::Status status(std::string const& node, base::TimePoint /*deadline*/, base::Stop const& /*stop*/) override
+        runner::Status status(std::string const& node, base::TimePoint /*deadline*/,
+                              base::Stop const& /*stop*/) override
         {
             throw base::Error(base::ExitCode::unavailable, node + ": no route to host");
         }

@@ -302,7 +302,8 @@ TEST_CASE("a node that ends before it has a log is told by its last words", "[re
     auto const stuck = decided<Stuck>(facts, k_node, started(facts, k_b));
     CHECK_THAT(stuck.remedy, Catch::Contains("distribution port 25672"));
     facts.node(k_b).last_words.clear();
-    CHECK_THAT(decided<Stuck>(facts, k_node, started(facts, k_b)).remedy, Catch::Contains("journalctl"));
+    facts.node(k_b).places.status_command = "systemctl status mq";
+    CHECK_THAT(decided<Stuck>(facts, k_node, started(facts, k_b)).remedy, Catch::Contains("systemctl status mq"));
     facts.node(k_b).no_log = "permission denied";
     CHECK_THAT(decided<Stuck>(facts, k_node, started(facts, k_b)).remedy, Catch::Contains("--runner-sudo"));
 }

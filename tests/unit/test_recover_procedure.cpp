@@ -67,7 +67,7 @@ public:
         answer(k_a, {k_a});
     }
 
-    void log(std::string const& node, std::string const& text) { runner.file(node, runner.places(node).log, text); }
+    void log(std::string const& node, std::string const& text) { runner.file(node, runner.places(node, {}, stop).log, text); }
     void answer(std::string const& node, Lines const& running)
     {
         runner.answer(node, k_status, base::Finished{.status = 0, .output = status_of(running), .errors = {}});
@@ -352,7 +352,7 @@ TEST_CASE("what Mnesia goes by is there, is not there, or cannot be read", "[rec
     auto const look = [&] { return recover::look_at(scene.runner, k_b, scene.clock.now() + 1min, scene.stop); };
     CHECK_FALSE(look().outlived_by);
     CHECK(look().no_database.empty());
-    auto const data = scene.runner.places(k_b).data;
+    auto const data = scene.runner.places(k_b, {}, scene.stop).data;
     scene.runner.file(k_b, data + "/nodes_running_at_shutdown", "[rabbit@b].\n");
     scene.runner.file(k_b, data + "/cluster_nodes.config", "{[rabbit@a,rabbit@b],[rabbit@a]}.\n");
     CHECK(look().outlived_by == Lines{k_b});
@@ -369,7 +369,7 @@ TEST_CASE("what Mnesia goes by is there, is not there, or cannot be read", "[rec
 TEST_CASE("a stopped node is wiped if its data directory is seen to be missing or empty", "[recover]")
 {
     Scene scene;
-    auto const data = scene.runner.places(k_b).data;
+    auto const data = scene.runner.places(k_b, {}, scene.stop).data;
     auto const look = [&] { return recover::look_at(scene.runner, k_b, scene.clock.now() + 1min, scene.stop); };
     CHECK(look().has_data);
     SECTION("missing")
@@ -430,7 +430,7 @@ TEST_CASE("a node that runs says itself whether it was stopped or boots", "[reco
 TEST_CASE("a cookie is the same with the end of a line behind it", "[recover]")
 {
     Scene scene;
-    scene.runner.file(k_b, scene.runner.places(k_b).cookie, "SECRET\r\n");
+    scene.runner.file(k_b, scene.runner.places(k_b, {}, scene.stop).cookie, "SECRET\r\n");
     CHECK(recover::look_at(scene.runner, k_b, scene.clock.now() + 1min, scene.stop).cookie == "SECRET");
 }
 

@@ -237,7 +237,7 @@ TEST_CASE("the context of docker or kubectl is named in every command", "[runner
         StandIn const pinned({.tool = tool, .context = "staging"});
         pinned.describe(tool == Containers::Tool::docker ? docker_state("running") : PodText{}.json());
         pinned.run({"true"});
-        pinned.read(pinned.runner()->places(k_pod_node).log, 100);
+        pinned.read(pinned.runner()->places(k_pod_node, base::k_never, base::Stop()).log, 100);
         std::istringstream calls(pinned.act(Act::stop));
         int count = 0;
         for (std::string call; std::getline(calls, call); ++count) {
@@ -343,7 +343,7 @@ TEST_CASE("the files of a stopped container are reached through a temporary one"
 TEST_CASE("the log of a restarted pod begins with that of its previous container", "[runner]")
 {
     StandIn const pod({.tool = Containers::Tool::kubectl});
-    auto const log = pod.runner()->places(k_pod_node).log;
+    auto const log = pod.runner()->places(k_pod_node, base::k_never, base::Stop()).log;
     pod.answer("cut off");
     pod.describe(PodText{.status = R"("restartCount": 1, "state": {"running": {}})"}.json());
     CHECK(pod.read(log, UINT64_MAX) == "cut off\ncut off");
@@ -359,12 +359,13 @@ TEST_CASE("a node in a container logs to its standard output, unless it has a fo
     StandIn const docker({.tool = Containers::Tool::docker});
     docker.describe(docker_state("running"));
     docker.answer("a line\n");
-    CHECK(docker.read(docker.runner()->places(k_pod_node).log, 5000) == "a line\n");
+    CHECK(docker.read(docker.runner()->places(k_pod_node, base::k_never, base::Stop()).log, 5000) == "a line\n");
     CHECK(docker.calls().ends_with("docker[logs][--tail][51][mq-0]\n"));
     docker.read("/var/lib/rabbitmq/.erlang.cookie", UINT64_MAX);
     CHECK(docker.calls().ends_with("docker[exec][mq-0][env][LC_ALL=C][cat][--][/var/lib/rabbitmq/.erlang.cookie]\n"));
     StandIn const folder({.tool = Containers::Tool::docker, .log_folder = "/logs"});
-    CHECK(folder.runner()->places(k_pod_node).log == "/logs/rabbit@mq-0.mq-nodes.prod.log");
+    CHECK(folder.runner()->places(k_pod_node, base::k_never, base::Stop()).log ==
+          "/logs/rabbit@mq-0.mq-nodes.prod.log");
 }
 
 TEST_CASE("what docker or kubectl fails with is told from what the program in the container says", "[runner]")

@@ -139,8 +139,10 @@ TEST_CASE("the reason of a failed boot is found in what the broker printed", "[r
     base::write_file(host.folder / "startup_log", failure("old") + failure("new"));
     base::write_file(host.folder / "startup_err", "Kernel pid terminated\n");
     auto const output = [&] {
+        auto const hosts = runner::make_host_runner(host.settings);
+        auto const places = hosts->places(k_service_node, base::k_never, host.stop);
         return runner::last_words_in(
-            runner::make_host_runner(host.settings)->startup_output(k_service_node, base::k_never, host.stop));
+            runner::read_startup_output(*hosts, k_service_node, places, base::k_never, host.stop));
     };
     CHECK(output() == "  - Conf file attempted to set unknown variable: new\nBOOT FAILED\n===========\n"
                       "Error during startup: {error,failed_to_prepare_configuration}");

@@ -17,7 +17,8 @@ TEST_CASE("what systemd knows of a unit is read", "[runner]")
     auto const unit = unit_by("MainPID=0\nResult=exit-code\nNRestarts=3\nExecMainStatus=1\nLoadState=loaded\n"
                               "ActiveState=activating\nSubState=auto-restart\nUnitFileState=disabled\n")
                           .value();
-    CHECK(to_text(unit) == "systemd: activating (auto-restart); its last run ended with exit status 1; restarted 3 times");
+    CHECK(to_text(unit) ==
+          "systemd: activating (auto-restart); its last run ended with exit status 1; restarted 3 times");
     CHECK(unit.backing_off);
     CHECK_FALSE(unit.autostart.value().enabled);
     CHECK(to_text(unit_by("Result=signal\nExecMainStatus=9\nActiveState=failed\nSubState=failed\n").value()) ==

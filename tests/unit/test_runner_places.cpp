@@ -1,0 +1,78 @@
+#include "base/file.hpp"
+#include "base/stop.hpp"
+#include "runner/environment.hpp"
+#include "runner/make.hpp"
+#include "support/catch.hpp"
+#include "support/temporary_folder.hpp"
+#include "support/variable.hpp"
+
+#include <fmt/format.h>
+
+using namespace rmqha;
+
+namespace {
+
+std::optional<std::string> data_by(std::string const& script)
+{
+    runner::Environment environment;
+    environment.add_assignments(R"(A=/a "B=/b c")");
+    environment.add_script(script);
+    return environment.value_of("MNESIA_BASE");
+}
+
+/// Of a stopped node whose unit, rabbitmq-env.conf and rabbitmq.conf have these lines.
+runner::Places places_by(std::string const& unit, std::string const& variables, std::string const& settings)
+{
+    test::TemporaryFolder const folder;
+    base::write_file(folder / "env.conf", variables);
+    base::write_file(folder / "rabbitmq.conf", settings);
+    base::write_file(
+        folder / "systemctl",
+        fmt::format("#!/bin/sh\n[ $1 = cat ] && exec echo '{1}'\necho MainPID=0; echo LoadState=loaded\n"
+                    "echo Environment=RABBITMQ_CONF_ENV_FILE={0}/env.conf RABBITMQ_CONFIG_FILE={0}/rabbitmq\n",
+                    folder.path().string(), unit),
+        0700);
+    test::Variable const path("PATH", folder.path().string() + ":" + base::environment("PATH").value_or("/bin"));
+    config::Settings host;
+    host.runner.home = "/home/mq";
+    return runner::make_host_runner(host)->places("rabbit@localhost", base::k_never, base::Stop());
+}
+
+} // namespace
+
+TEST_CASE("rabbitmq-env.conf is read as a shell would, or not at all", "[runner]")
+{
+    CHECK(data_by("# MNESIA_BASE=/old\n") == "");
+    CHECK(data_by("MNESIA_BASE=/old\r\n  export MNESIA_BASE=/new # since May\r\n") == "/new");
+    CHECK(data_by("RABBITMQ_MNESIA_BASE=/one\nMNESIA_BASE=/two") == "/one");
+    CHECK(data_by("V='/$x'\nMNESIA_BASE=\"${V}$B\"$A/d") == "/$x/b c/a/d");
+    CHECK(data_by("NODENAME=rabbit@$(hostname)\nif true; then\nX=1\nfi\nMNESIA_BASE=/d") == "/d");
+    for (auto const* const script :
+         {"MNESIA_BASE=/$(hostname)", "MNESIA_BASE=`pwd`", "MNESIA_BASE=$UNSET/d", "MNESIA_BASE=${A:-/d}",
+          "if true; then\nMNESIA_BASE=/d\nfi", "[ -d /d ] && MNESIA_BASE=/d", ". /etc/default/mq"}) {
+        CAPTURE(script);
+        CHECK_FALSE(data_by(script));
+    }
+}
+
+TEST_CASE("a stopped node's places follow from its unit and its files", "[runner]")
+{
+    auto const usual = places_by("", "", "");
+    CHECK(usual.data == "/home/mq/mnesia/rabbit@localhost");
+    CHECK(usual.log == "/var/log/rabbitmq/rabbit@localhost.log");
+    CHECK(usual.doubt.empty());
+
+    auto const moved =
+        places_by("", "MNESIA_BASE=/data/\nCONFIG_FILES=/c/*.conf", "log.dir = /logs\nlog.file = mq.log");
+    CHECK(moved.data == "/data/rabbit@localhost");
+    CHECK(moved.pid_file == "/data/rabbit@localhost.pid");
+    CHECK(moved.log == "/logs/mq.log");
+    CHECK(moved.settings == "/c/90-rmqha.conf");
+    CHECK(places_by("", "MNESIA_DIR=/own/", "").data == "/own");
+    CHECK_FALSE(places_by("", "MNESIA_BASE=$(cat /x)", "").doubt.empty());
+
+    CHECK(places_by("", "", "log.console = true").log_is_journal);
+    CHECK(places_by("", "LOGS=-", "").log_is_journal);
+    CHECK_FALSE(places_by("", "", "log.console = true\nlog.file.level = info").log_is_journal);
+    CHECK(places_by("StandardOutput=append:/out", "", "log.console = true").log == "/out");
+}
