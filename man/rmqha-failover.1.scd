@@ -707,15 +707,18 @@ combines them by time, and shows
   row with a count,
 - errors that no rule knows, grouped by their text and counted; with these it never says "no incident",
 - the causes, root causes first, each with its evidence, the next step, and how certain it is. _certain_: a
-  node reports it; _probable_: nothing else fits as well; _possible_: one of several explanations,
+  node reports it, and the present state of the nodes agrees; _probable_: nothing else fits as well; _possible_: one of several explanations,
 - a summary of what was read.
 
 Use the logs of all nodes: only a lost node's own log shows whether it was stopped, died, hung or was cut off.
 The clocks of the nodes should agree.
 
-Without a _LOG_, the logs of the context's nodes are read on their hosts (see *NODE HOSTS* in *rmqha*(1)): for
-rabbit@mq1, _rabbit@mq1.log_ in *--runner-log-folder*. A node without a name in the context is assumed to be called
-rabbit@ followed by its host name.
+Without a _LOG_, the logs of the context's nodes are read on their hosts (see *NODE HOSTS* in *rmqha*(1)): each
+node's log file with the rotated ones of the last day, or the journal if it logs there, and what its failed starts have
+printed. rmqha also looks at the state that each node is in now, unless *--until* is in the past.
+
+"No incident" means that all logs were read and cover the time, and that all nodes are running. If any of that could not be
+seen, the summary begins with "not known", and the exit code is 3.
 
 For a container or pod, its output is read. On Kubernetes this includes the pod's previous container, but no earlier
 ones; rmqha warns when there were more, and when the output begins after *--since*.
@@ -741,7 +744,7 @@ machine; set _TZ_ for another one.
 
 *--since* _WHEN_
 	@help. If a log begins after this time although its node was already running, rmqha warns you to add the rotated
-	log. Without a _LOG_, it reads the rotated log (_.log.1_, _.log.0_) itself.
+	log. Without a _LOG_, it reads the rotated logs itself, also those compressed with gzip.
 
 *--until* _WHEN_
 	@help.
@@ -802,6 +805,9 @@ The causes have these codes:
 
 *NODE-DIED*
 	A node started again without having stopped, or systemd or the kernel reports that it was killed.
+
+*NODE-DOWN*
+	A node does not serve now. The output shows what systemd, Docker or Kubernetes reports of it.
 
 *NODE-SILENT*
 	A node's log ends at the time when the other nodes lost contact with it.
@@ -969,7 +975,8 @@ leader.
 
 *3*
 	*detect*, *can-stop*: no problem is known, but some data is missing. *detect*: also if a node is unreachable but
-	its peers see it running. *diagnose*: no problem was found, but a log could not be read. *drill*: some messages
+	its peers see it running. *diagnose*: no problem was found, but a log could not be read or
+	begins after *--since*, or the state of a node is not known. *drill*: some messages
 	were neither received nor seen to be lost. *recover*: a queue is missing, or the leaders were not rebalanced.
 
 *64*

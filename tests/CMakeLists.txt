@@ -42,7 +42,7 @@ set_source_files_properties(support/recorded.cpp PROPERTIES COMPILE_DEFINITIONS 
 
 file(GLOB RMQHA_UNIT_TESTS CONFIGURE_DEPENDS unit/test_*.cpp)
 add_executable(unit_tests ${RMQHA_UNIT_TESTS})
-compile_together(unit_tests unit/test_ agents amqp "audit|bundle|usage" base bench client cmd config deploy "discovery|login|tunnel" drill failover flow health logs maintenance "management|messaging"
+compile_together(unit_tests unit/test_ agents amqp "audit|bundle|usage" base bench client cmd config deploy "discovery|login|tunnel" drill failover flow health "logs|incident" maintenance "management|messaging"
     membership recording output policy local queues "recover|release" runner safety serve site "session|alerts|workload" setup sweep topology
     "transfer|migration|dump" zones)
 target_link_libraries(unit_tests PRIVATE rmqha_test_support rmqha_test_main rmqha_cmd)

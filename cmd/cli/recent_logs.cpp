@@ -4,6 +4,7 @@
 #include "cmd/cli/runner.hpp"
 
 #include "health/snapshot.hpp"
+#include "incident/log_source.hpp"
 #include "logs/client_errors.hpp"
 
 #include <algorithm>
@@ -11,7 +12,8 @@
 namespace rmqha::cmd {
 namespace {
 
-std::vector<logs::LogInput> open_logs(session::Session& session, health::Snapshot const& snapshot)
+std::vector<logs::LogInput> open_logs(session::Session& session, health::Snapshot const& snapshot,
+                                      base::TimePoint deadline)
 {
     std::vector<std::string> names;
     for (std::size_t i = 0; i < session.settings().nodes.size(); ++i) {
@@ -20,20 +22,16 @@ std::vector<logs::LogInput> open_logs(session::Session& session, health::Snapsho
     if (std::ranges::count(names, "") > 0) {
         names = known_names(session);
     }
-    std::shared_ptr<runner::Runner> const runner = make_runner(session, names);
-    std::vector<logs::LogInput> inputs;
+    std::vector<std::string> up;
     for (std::size_t i = 0; i < names.size(); ++i) {
         if (snapshot.nodes.at(i).up()) {
-            auto const path =
-                runner->places(names[i], session.clock.now() + std::chrono::seconds(10), session.stop).log;
-            std::shared_ptr<runner::Stream> const stream = runner->read(names[i], path, logs::k_recent_bytes);
-            inputs.push_back(
-                {.path = path, .node = names[i], .fetch = [runner, stream](auto deadline, auto const& stop) {
-                     return stream->next(deadline, stop);
-                 }});
+            up.push_back(names[i]);
         }
     }
-    return inputs;
+    auto const now = std::chrono::floor<logs::Time::duration>(std::chrono::system_clock::now());
+    return incident::logs_of(make_runner(session, names), up,
+                             {.since = now - logs::k_recent_time, .bytes = logs::k_recent_bytes, .with_output = false},
+                             {deadline, session.stop});
 }
 
 } // namespace
@@ -51,7 +49,7 @@ health::LogSource available_logs(session::Session& session)
 
 health::LogSource required_logs(session::Session& session)
 {
-    return {.open = [&session](health::Snapshot const& snapshot) { return open_logs(session, snapshot); },
+    return {.open = [&session](auto const& snapshot, auto deadline) { return open_logs(session, snapshot, deadline); },
             .is_required = true};
 }
 

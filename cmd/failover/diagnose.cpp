@@ -1,4 +1,3 @@
-#include "base/stop.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/orchestrator.hpp"
 #include "cmd/cli/runner.hpp"
@@ -8,16 +7,16 @@
 #include "base/units.hpp"
 #include "bundle/archive.hpp"
 #include "health/snapshots.hpp"
+#include "incident/log_source.hpp"
+#include "incident/present.hpp"
 #include "logs/diagnosis.hpp"
 #include "orchestrator/causes.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 
 namespace rmqha::cmd {
 namespace {
@@ -51,51 +50,46 @@ std::optional<logs::Time> time_of(char const* option, std::string const& text, C
     return std::chrono::floor<std::chrono::microseconds>(*time);
 }
 
-using Containers = std::map<std::string, runner::Supervision>;
-
 /// Kubernetes keeps the logs of a pod's current and previous container only.
-void warn_of_restarts(Context& context, runner::Runner& runner, Containers const& containers)
+void warn_of_restarts(Context& context, runner::Runner const& runner, std::vector<incident::Present> const& nodes)
 {
-    for (auto const& [node, container] : containers) {
-        if (container.restarts > 1 && runner.platform(node) == runner::Platform::kubernetes) {
+    for (auto const& one : nodes) {
+        auto const& supervision = one.status.supervision;
+        if (supervision && supervision->restarts > 1 && runner.platform(one.node) == runner::Platform::kubernetes) {
             context.console.warn(
-                fmt::format("{}: restarted {} times; Kubernetes keeps the logs of the last two runs only", node,
-                            container.restarts));
+                fmt::format("{}: restarted {} times; Kubernetes keeps the logs of the last two runs only", one.node,
+                            supervision->restarts));
         }
     }
 }
 
-/// The logs of the context's nodes, from where these are. All are asked for at once. `rotated`: what the names of
-/// older ones have in addition, which are read too where they are there.
-std::vector<logs::LogInput> fetched_logs(runner::Runner& runner, std::vector<std::string> const& names,
-                                         Containers const& containers, std::vector<std::string> const& rotated)
+/// Of the context's nodes: their logs, and the state that they are in.
+logs::Diagnosis diagnosis_of_nodes(Context& context, logs::DiagnoseOptions const& wanted, logs::LogReader::Patience patience)
 {
-    std::vector<logs::LogInput> inputs;
-    auto const add = [&](std::string const& node, std::string const& path, bool extra) {
-        std::shared_ptr<runner::Stream> const stream = runner.read(node, path);
-        inputs.push_back(
-            {.path = path, .node = node, .extra = extra, .fetch = [stream](auto deadline, auto const& stop) {
-                 return stream->next(deadline, stop);
-             }});
-    };
-    for (auto const& node : names) {
-        auto const places = runner.places(node, base::k_never, base::Stop());
-        add(node, places.log, false);
-        if (places.log_is_output) {
-            auto const container = containers.find(node);
-            inputs.back().container = {.status_command = places.status_command,
-                                       .out_of_memory =
-                                           container != containers.end() && container->second.out_of_memory};
-            continue;
-        }
-        for (auto const& ending : rotated) {
-            add(node, places.log + ending, true);
-        }
-        for (auto const& output : places.outputs) {
-            add(node, output, true); // what kept it from beginning a log
+    bool const is_about_now = !wanted.until || *wanted.until >= wanted.now;
+    auto const known = is_about_now ? known_nodes(context) : KnownNodes{.names = known_names(context), .serving = {}};
+    std::shared_ptr<runner::Runner> const runner = make_runner(context, known.names);
+    auto const orchestrated = orchestrator_facts(context, orchestrator::Depth::containers);
+    auto nodes = incident::presents_of(*runner, known.names, known.serving, patience);
+    auto inputs = incident::logs_of(runner, known.names, {.since = wanted.since}, patience);
+    for (auto& input : inputs) {
+        auto const& supervision = std::ranges::find(nodes, input.node, &incident::Present::node)->status.supervision;
+        if (input.container && supervision) {
+            input.container->out_of_memory = supervision->out_of_memory;
         }
     }
-    return inputs;
+    auto diagnosis = logs::diagnose(inputs, wanted, patience);
+    if (is_about_now) {
+        incident::add_cookies(nodes, *runner, diagnosis.causes, patience);
+        incident::add_present(diagnosis, nodes, wanted.now);
+    }
+    orchestrator::explain(diagnosis.causes, orchestrated, context.clock.wall());
+    if (!orchestrated.gap.empty() && diagnosis.not_read() < diagnosis.logs.size()) {
+        context.console.warn("the state of the containers is not known: " + orchestrated.gap);
+    }
+    health::make_typed(diagnosis.causes, health::reach_of(context));
+    warn_of_restarts(context, *runner, nodes);
+    return diagnosis;
 }
 
 std::vector<logs::LogInput> named_logs(DiagnoseOptions const& options)
@@ -122,7 +116,7 @@ std::string text_of(logs::LogReport const& log)
 /// Logs that told nothing are told of; it is an error when none told anything.
 void tell_problems(Context& context, logs::Diagnosis const& diagnosis)
 {
-    if (diagnosis.not_read() == diagnosis.logs.size() && diagnosis.timeline.empty()) {
+    if (diagnosis.not_read() == diagnosis.logs.size() && diagnosis.timeline.empty() && diagnosis.causes.empty()) {
         auto const& log = diagnosis.logs.front();
         auto const others = diagnosis.logs.size() - 1;
         throw Error(log.problem->code,
@@ -137,10 +131,15 @@ void tell_problems(Context& context, logs::Diagnosis const& diagnosis)
             context.console.warn(text_of(log));
         }
     }
+    for (auto const& gap : diagnosis.gaps) {
+        if (std::ranges::none_of(diagnosis.logs, [&](auto const& log) { return log.problem && log.problem->reason == gap; })) {
+            context.console.warn(gap);
+        }
+    }
 }
 
 /// Of what was asked for, a part may have been logged before the logs begin.
-void tell_begun_late(Context& context, logs::Diagnosis const& diagnosis, logs::Time since)
+void tell_begun_late(Context& context, logs::Diagnosis const& diagnosis, logs::Time since, bool is_fetched)
 {
     for (auto const& log : logs::begun_after(diagnosis.logs, since)) {
         if (log.container) {
@@ -149,37 +148,16 @@ void tell_begun_late(Context& context, logs::Diagnosis const& diagnosis, logs::T
                                              log.node, base::format_time(*log.first)));
             continue;
         }
+        if (is_fetched) {
+            context.console.warn(fmt::format("{}: its log begins at {}, after --since; no older one could be read", log.node,
+                                             base::format_time(*log.first)));
+            continue;
+        }
         auto const older = log.path.ends_with(".log") ? fmt::format(", such as {}.1,", log.path) : std::string();
         context.console.warn(fmt::format("{}: begins at {}, after --since; older logs{} were not read",
                                          log.path == "-" ? "standard input" : log.path, base::format_time(*log.first),
                                          older));
     }
-}
-
-bool is_empty(logs::LogReport const& log)
-{
-    return log.bytes == 0 && (!log.problem || !log.problem->whole);
-}
-
-/// Whether rotated logs may tell of the time from `since` on, too: right after a rotation the log itself is empty.
-bool lacks_older(logs::Diagnosis const& diagnosis, logs::Time since)
-{
-    auto const is_file = [](logs::LogReport const& log) { return !log.container; };
-    return std::ranges::any_of(diagnosis.logs, is_empty) ||
-           std::ranges::any_of(logs::begun_after(diagnosis.logs, since), is_file);
-}
-
-/// Logs that told nothing where another of the node did.
-void drop_empty(logs::Diagnosis& diagnosis)
-{
-    std::set<std::string> told;
-    for (auto const& log : diagnosis.logs) {
-        if (log.first) {
-            told.insert(log.node);
-        }
-    }
-    std::erase_if(diagnosis.logs,
-                  [&](auto const& log) { return is_empty(log) && (!log.problem || told.contains(log.node)); });
 }
 
 ExitCode diagnose(Context& context, DiagnoseOptions const& options)
@@ -190,36 +168,12 @@ ExitCode diagnose(Context& context, DiagnoseOptions const& options)
     if (wanted.since && wanted.until && *wanted.since > *wanted.until) {
         throw Error(ExitCode::usage, "--until: earlier than --since", "Swap the two times.");
     }
-    auto const names = options.logs.empty() ? known_names(context) : std::vector<std::string>();
-    auto const runner = options.logs.empty() ? make_runner(context, names) : nullptr;
-    auto const diagnose = [&](std::vector<logs::LogInput> const& inputs) {
-        return logs::diagnose(inputs, wanted,
-                              {.deadline = context.deadline(base::milliseconds::max()), .stop = context.stop});
-    };
-    auto const orchestrated =
-        runner ? orchestrator_facts(context, orchestrator::Depth::containers) : orchestrator::Facts{};
-    Containers containers;
-    for (auto const& [node, container] : orchestrated.containers) {
-        containers[node] = runner->status(node, context.deadline(base::milliseconds::max()), context.stop)
-                               .supervision.value_or(runner::Supervision{});
-    }
-    auto diagnosis = diagnose(runner ? fetched_logs(*runner, names, containers, {}) : named_logs(options));
-    if (runner && wanted.since && lacks_older(diagnosis, *wanted.since)) {
-        // Rotated by logrotate, and by RabbitMQ itself.
-        diagnosis = diagnose(fetched_logs(*runner, names, containers, {".1", ".0"}));
-        drop_empty(diagnosis);
-    }
-    if (runner) {
-        orchestrator::explain(diagnosis.causes, orchestrated, context.clock.wall());
-        if (!orchestrated.gap.empty() && diagnosis.not_read() < diagnosis.logs.size()) {
-            context.console.warn("the state of the containers is not known: " + orchestrated.gap);
-        }
-        health::make_typed(diagnosis.causes, health::reach_of(context));
-        warn_of_restarts(context, *runner, containers);
-    }
+    logs::LogReader::Patience const patience{.deadline = context.deadline(base::milliseconds::max()), .stop = context.stop};
+    auto const diagnosis = options.logs.empty() ? diagnosis_of_nodes(context, wanted, patience)
+                                                : logs::diagnose(named_logs(options), wanted, patience);
     tell_problems(context, diagnosis);
     if (wanted.since) {
-        tell_begun_late(context, diagnosis, *wanted.since);
+        tell_begun_late(context, diagnosis, *wanted.since, options.logs.empty());
     }
     auto& console = context.console;
     switch (context.format()) {
@@ -238,7 +192,7 @@ ExitCode diagnose(Context& context, DiagnoseOptions const& options)
         return ExitCode::no;
     }
     // Nothing is known to be wrong, but not everything is known.
-    return diagnosis.not_read() > 0 ? ExitCode::partial : ExitCode::ok;
+    return diagnosis.is_complete() ? ExitCode::ok : ExitCode::partial;
 }
 
 } // namespace

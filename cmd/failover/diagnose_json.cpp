@@ -93,6 +93,7 @@ std::string diagnose_json(logs::Diagnosis const& diagnosis, std::size_t rows)
         timeline.push_back(episode_json(diagnosis, episode));
     }
     return output::to_text(output::document({{"incident", diagnosis.incident()},
+                                             {"complete", diagnosis.is_complete()},
                                              {"logs", logs},
                                              {"causes", causes},
                                              {"refusals", repeats_json(diagnosis, diagnosis.refusals)},

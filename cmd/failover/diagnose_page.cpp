@@ -113,7 +113,7 @@ std::string summary(logs::Diagnosis const& diagnosis)
         events += error.times;
     }
     auto const read = diagnosis.logs.size() - diagnosis.not_read();
-    auto text = fmt::format("{}: {} in {} {} of {}", diagnosis.incident() ? "incident" : "no incident",
+    auto text = fmt::format("{}: {} in {} {} of {}", diagnosis.incident() ? "incident" : diagnosis.is_complete() ? "no incident" : "not known",
                             events == 1 ? "1 event" : base::format_count(events) + " events", read,
                             read == 1 ? "log" : "logs", base::format_size(bytes));
     if (first && last) {
@@ -125,6 +125,9 @@ std::string summary(logs::Diagnosis const& diagnosis)
     }
     if (diagnosis.not_read() > 0) {
         text += fmt::format("; {} not read", diagnosis.not_read());
+    }
+    if (!diagnosis.gaps.empty()) {
+        text += fmt::format("; {} could not be checked", base::counted(diagnosis.gaps.size(), "node"));
     }
     return text + "\n";
 }

@@ -80,7 +80,7 @@ void collect_bundle(Context& context, BundleOptions const& options, bundle::Cont
     });
     contents.attempt("settings and logs", [&] {
         auto const names = known_names(context);
-        contents.add_hosts(*make_runner(context, names), names, options.log_bytes.value_or(k_default_log_bytes), end);
+        contents.add_hosts(make_runner(context, names), names, options.log_bytes.value_or(k_default_log_bytes), end);
     });
 }
 

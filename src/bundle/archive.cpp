@@ -163,7 +163,8 @@ std::optional<std::vector<logs::LogInput>> logs_in(std::string const& path)
             found.push_back({.path = fmt::format("{}: {}", path, name),
                              .node = node,
                              .extra = !name.ends_with(node + ".log"),
-                             .fetch = fetch_of(path, ::gztell(file.get()), size)});
+                             .fetch = fetch_of(path, ::gztell(file.get()), size),
+                             .is_output = name.find(node + ".log.output") != std::string::npos});
         }
         ::gzseek(file.get(), static_cast<z_off_t>(padded(size)), SEEK_CUR);
     }

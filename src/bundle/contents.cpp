@@ -1,6 +1,7 @@
 #include "bundle/contents.hpp"
 
 #include "base/units.hpp"
+#include "incident/log_source.hpp"
 #include "maintenance/node_config.hpp"
 #include "output/console.hpp"
 #include "runner/runner.hpp"
@@ -14,35 +15,50 @@
 namespace rmqha::bundle {
 namespace {
 
-/// What one host has given.
-struct Host {
-    runner::Runner& runner;
-    std::string node;
-    base::TimePoint deadline;
-    base::Stop const& stop;
+struct LogTail {
+    std::string text{};
+    std::optional<base::Error> problem{}; ///< why it is not all
+};
 
-    /// A line that was cut in two is left out.
-    std::string tail(std::string const& path, std::uint64_t most) const
-    {
-        std::string text;
-        auto const stream = runner.read(node, path, most);
-        for (std::string block; !(block = stream->next(deadline, stop)).empty();) {
+/// A line that was cut in two is left out.
+LogTail tail_of_log(logs::Fetch const& fetch, std::uint64_t most, logs::LogReader::Patience patience)
+{
+    LogTail tail;
+    auto& text = tail.text;
+    try {
+        for (std::string block; !(block = fetch(patience.deadline, patience.stop)).empty();) {
             text += block;
             text.erase(0, text.size() > 2 * most ? text.size() - most : 0);
         }
-        return text.size() < most ? text
-                                  : text.substr(std::min(text.find('\n', text.size() - most), text.size() - 1) + 1);
+    } catch (base::Error const& error) {
+        tail.problem = error;
     }
+    if (text.size() >= most) {
+        text.erase(0, std::min(text.find('\n', text.size() - most), text.size() - 1) + 1);
+    }
+    return tail;
+}
 
-    /// A node that is down cannot say what it reads.
-    maintenance::NodeConfig settings() const
-    {
-        auto const now = std::chrono::steady_clock::now();
-        auto const answer = maintenance::read_node_configs(runner, {node}, now + (deadline - now) / 2, stop);
-        auto const* const configs = management::value_of(answer);
-        return configs != nullptr ? configs->front() : maintenance::read_config_files(runner, node, deadline, stop);
-    }
-};
+/// ", FIRST to LAST"; empty if it has no messages.
+std::string period_of(std::string const& log)
+{
+    logs::Streams streams([](logs::Entry const&, std::size_t) {}, {});
+    streams.take(log);
+    streams.end();
+    auto const first = streams.all().empty() ? std::nullopt : streams.all().front().scanner.first();
+    auto const last = first ? streams.all().back().scanner.last() : std::nullopt;
+    return last ? fmt::format(", {} to {}", base::format_time(*first), base::format_time(*last)) : "";
+}
+
+/// A node that is down cannot say what it reads.
+maintenance::NodeConfig settings_of_node(runner::Runner& runner, std::string const& node, base::TimePoint deadline,
+                                         base::Stop const& stop)
+{
+    auto const now = std::chrono::steady_clock::now();
+    auto const answer = maintenance::read_node_configs(runner, {node}, now + (deadline - now) / 2, stop);
+    auto const* const configs = management::value_of(answer);
+    return configs != nullptr ? configs->front() : maintenance::read_config_files(runner, node, deadline, stop);
+}
 
 } // namespace
 
@@ -69,63 +85,63 @@ void Contents::add_definitions(base::TimePoint deadline)
     });
 }
 
-void Contents::add_hosts(runner::Runner& runner, std::vector<std::string> const& nodes, std::uint64_t log_bytes,
-                         base::TimePoint deadline)
+void Contents::add_hosts(std::shared_ptr<runner::Runner> const& runner, std::vector<std::string> const& nodes,
+                         std::uint64_t log_bytes, base::TimePoint deadline)
 {
-    std::vector<std::function<void()>> results;
-    auto const start = [&](std::string const& part, auto work, auto take) {
-        results.emplace_back([this, part, take, result = std::async(std::launch::async, work).share()] {
-            attempt(part, [&] { take(result.get()); });
-        });
-    };
+    std::vector<std::future<maintenance::NodeConfig>> configs;
     for (auto const& node : nodes) {
-        Host const host{runner, node, deadline, m_session.stop};
-        start(
-            "settings of " + node, [host] { return host.settings(); },
-            [this, node](maintenance::NodeConfig const& config) {
-                std::string text;
-                std::string file;
-                for (auto const& setting : config.settings) {
-                    text += std::exchange(file, setting.file) == setting.file ? "" : "# " + setting.file + "\n";
-                    text += fmt::format("{} = {}\n", setting.key, m_redactor.setting(setting.key, setting.value));
-                }
-                add(fmt::format("settings/{}.conf", node), text);
-                auto const leave_out = [&](auto const& other) {
-                    m_left_out.push_back(fmt::format("{} of {}", m_redactor.text(other.file), node));
-                };
-                std::ranges::for_each(config.unchecked, leave_out);
-                std::ranges::for_each(config.definitions, leave_out);
-            });
-        if (log_bytes == 0) {
-            continue;
-        }
-        runner::Places places;
-        attempt("log of " + node, [&] { places = runner.places(node, deadline, m_session.stop); });
-        if (places.log.empty()) {
-            continue;
-        }
-        start(
-            "log of " + node, [host, places, log_bytes] { return host.tail(places.log, log_bytes); },
-            [this, node](std::string const& text) { add(fmt::format("logs/{}.log", node), text); });
-        if (!places.outputs.empty()) { // what has kept it from beginning a log; often there is none
-            start(
-                "output of " + node,
-                [host, places, log_bytes] {
-                    try {
-                        return host.tail(places.outputs.front(), log_bytes / 10 + 1);
-                    } catch (base::Error const&) {
-                        return std::string();
-                    }
-                },
-                [this, node](std::string const& text) {
-                    if (!text.empty()) {
-                        add(fmt::format("logs/{}.log.output", node), text);
-                    }
-                });
-        }
+        configs.push_back(
+            std::async(std::launch::async, [&] { return settings_of_node(*runner, node, deadline, m_session.stop); }));
     }
-    for (auto const& result : results) {
-        result();
+    if (log_bytes > 0) {
+        add_logs(runner, nodes, log_bytes, deadline);
+    }
+    for (std::size_t i = 0; auto const& node : nodes) {
+        attempt("settings of " + node, [&] {
+            auto const config = configs[i++].get();
+            std::string text;
+            std::string file;
+            for (auto const& setting : config.settings) {
+                text += std::exchange(file, setting.file) == setting.file ? "" : "# " + setting.file + "\n";
+                text += fmt::format("{} = {}\n", setting.key, m_redactor.setting(setting.key, setting.value));
+            }
+            add(fmt::format("settings/{}.conf", node), text);
+            auto const leave_out = [&](auto const& other) {
+                m_left_out.push_back(fmt::format("{} of {}", m_redactor.text(other.file), node));
+            };
+            std::ranges::for_each(config.unchecked, leave_out);
+            std::ranges::for_each(config.definitions, leave_out);
+        });
+    }
+}
+
+void Contents::add_logs(std::shared_ptr<runner::Runner> const& runner, std::vector<std::string> const& nodes,
+                        std::uint64_t bytes, base::TimePoint deadline)
+{
+    logs::LogReader::Patience const patience{deadline, m_session.stop};
+    auto const inputs = incident::logs_of(runner, nodes, {.bytes = bytes}, patience);
+    std::vector<std::future<LogTail>> tails;
+    for (auto const& input : inputs) {
+        tails.push_back(std::async(std::launch::async, [&] {
+            return tail_of_log(input.fetch, input.is_output ? bytes / 10 + 1 : bytes, patience);
+        }));
+    }
+    std::map<std::string, int> outputs;
+    for (std::size_t i = 0; auto const& input : inputs) {
+        attempt("log of " + input.node, [&] {
+            auto tail = tails[i++].get();
+            auto path = fmt::format("logs/{}.log", input.node);
+            if (input.is_output && !tail.text.empty()) {
+                auto const number = ++outputs[input.node];
+                add(path + ".output" + (number > 1 ? std::to_string(number) : ""), std::move(tail.text));
+            } else if (!input.is_output && (!tail.problem || !tail.text.empty())) {
+                m_periods[path] = period_of(tail.text);
+                add(path, std::move(tail.text));
+            }
+            if (tail.problem && !input.is_output) {
+                throw *tail.problem;
+            }
+        });
     }
 }
 
@@ -140,7 +156,7 @@ std::vector<File> Contents::files()
     for (auto& file : files) {
         file.text =
             m_redactor.text(file.text, file.path.starts_with("logs/") ? Redactor::Text::log : Redactor::Text::own);
-        readme += fmt::format("{} ({})\n", file.path, base::format_size(file.text.size()));
+        readme += fmt::format("{} ({}{})\n", file.path, base::format_size(file.text.size()), m_periods[file.path]);
     }
     for (auto const& [part, reason] : m_missing) {
         readme += m_redactor.text(fmt::format("missing: {}: {}\n", part, reason));

@@ -4,6 +4,8 @@
 #include "bundle/redactor.hpp"
 
 #include <functional>
+#include <map>
+#include <memory>
 
 namespace rmqha::runner {
 class Runner;
@@ -30,8 +32,8 @@ public:
 
     void add_definitions(base::TimePoint deadline);
     /// The settings and the last `log_bytes` of the log of each node. All hosts are asked at once.
-    void add_hosts(runner::Runner& runner, std::vector<std::string> const& nodes, std::uint64_t log_bytes,
-                   base::TimePoint deadline);
+    void add_hosts(std::shared_ptr<runner::Runner> const& runner, std::vector<std::string> const& nodes,
+                   std::uint64_t log_bytes, base::TimePoint deadline);
 
     /// Without secrets, and after a README.txt that lists them and what is missing.
     std::vector<File> files();
@@ -40,11 +42,15 @@ public:
     std::vector<std::string> const& left_out() const { return m_left_out; }
 
 private:
+    void add_logs(std::shared_ptr<runner::Runner> const& runner, std::vector<std::string> const& nodes,
+                  std::uint64_t bytes, base::TimePoint deadline);
+
     session::Session& m_session;
     Redactor m_redactor;
     std::vector<File> m_files;
     std::vector<Missing> m_missing;
     std::vector<std::string> m_left_out;
+    std::map<std::string, std::string> m_periods; ///< that the logs cover, by path
 };
 
 } // namespace rmqha::bundle

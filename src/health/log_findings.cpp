@@ -57,8 +57,8 @@ void add_recent_logs(Snapshot& snapshot, LogSource const& source, base::TimePoin
     try {
         if (source.open) {
             auto const now = std::chrono::floor<logs::Time::duration>(std::chrono::system_clock::now());
-            snapshot.logs =
-                std::make_shared<logs::RecentLogs>(logs::read_recent(source.open(snapshot), now, {deadline, stop}));
+            snapshot.logs = std::make_shared<logs::RecentLogs>(
+                logs::read_recent(source.open(snapshot, deadline), now, {deadline, stop}));
             problem = snapshot.logs->unread.empty() ? "" : snapshot.logs->unread.front();
         }
     } catch (base::Error const& error) {

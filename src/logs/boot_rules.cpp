@@ -214,38 +214,46 @@ Causes boot_unfinished(Case const& the_case)
     return causes;
 }
 
+void blame_cookie_on(Cause& cause, std::string const& node)
+{
+    std::erase(cause.nodes, node);
+    cause.summary = fmt::format("{} has a different Erlang cookie from {}", node, fmt::join(cause.nodes, ", "));
+    cause.remedy = fmt::format(
+        "rmqha failover recover {0}; or manually: copy the cookie of the others to {0} (.erlang.cookie in the home "
+        "directory of its user, mode 0400; the banner in its log shows home dir and cookie hash) and restart it",
+        node);
+    cause.nodes.push_back(node);
+}
+
+/// Either side may refuse the other. The odd one is at odds with more nodes.
 Causes cookie_mismatch(Case const& the_case)
 {
-    std::map<std::string, std::vector<Episode const*>> refused;
-    std::map<std::string, std::set<std::string>> by;
-    for (auto const* const episode : the_case.of({Kind::cookie_refused})) {
+    auto const episodes = the_case.of({Kind::cookie_refused});
+    std::map<std::string, std::set<std::string>> at_odds;
+    for (auto const* const episode : episodes) {
         for (auto const& subject : subjects({episode})) {
-            refused[subject].push_back(episode);
-            by[subject].insert(the_case.facts.node_of(*episode));
+            at_odds[subject].insert(the_case.facts.node_of(*episode));
+            at_odds[the_case.facts.node_of(*episode)].insert(subject);
+        }
+    }
+    std::map<std::string, std::vector<Episode const*>> by_odd_one;
+    for (auto const* const episode : episodes) {
+        auto const& refuser = the_case.facts.node_of(*episode);
+        for (auto const& subject : subjects({episode})) {
+            by_odd_one[at_odds[refuser].size() > at_odds[subject].size() ? refuser : subject].push_back(episode);
         }
     }
     Causes causes;
-    for (auto const& [node, episodes] : refused) {
-        // Both sides refuse each other: the odd one is refused by more.
-        auto const more = by[node].size();
-        bool const by_odd_ones = std::all_of(by[node].begin(), by[node].end(), [&](std::string const& other) {
-            return by.contains(other) && by[other].size() > more;
-        });
-        if (by_odd_ones) {
-            continue;
-        }
-        auto cause = cause_of(the_case, "COOKIE-MISMATCH", Certainty::certain, episodes);
+    for (auto const& [node, own] : by_odd_one) {
+        auto const& others = at_odds[node];
+        auto cause = cause_of(the_case, "COOKIE-MISMATCH", others.size() > 1 ? Certainty::certain : Certainty::probable, own);
+        cause.nodes.assign(others.begin(), others.end());
+        blame_cookie_on(cause, node);
         std::uint64_t times = 0;
-        for (auto const* const episode : episodes) {
-            times += episode->times;
+        for (auto const* const episode : own) {
+            times += the_case.facts.node_of(*episode) == node ? 0 : episode->times;
         }
-        cause.summary = fmt::format("{} has a different Erlang cookie from {}, which refused it {}", node,
-                                    fmt::join(cause.nodes, ", "), times_text(times));
-        cause.remedy = fmt::format(
-            "rmqha failover recover {0}; or manually: copy the cookie of the others to {0} (.erlang.cookie in the home "
-            "directory of its user, mode 0400; the banner in its log shows home dir and cookie hash) and restart it",
-            node);
-        cause.nodes.push_back(node);
+        cause.summary += times == 0 ? "" : ", which refused it " + times_text(times);
         causes.push_back(std::move(cause));
     }
     return causes;

@@ -40,6 +40,9 @@ struct Facts {
     std::string const& node_of(Episode const& episode) const { return nodes.at(episode.node); }
 };
 
+/// Rewrites a COOKIE-MISMATCH: `node`, one of its nodes, is the one whose cookie differs. It comes last among them.
+void blame_cookie_on(Cause& cause, std::string const& node);
+
 /// What the rules find, the likeliest root first: in the order of the rules, which goes from what keeps a node from
 /// running over what parts nodes to what troubles clients, then certain before possible, then by time. What an earlier
 /// rule explains has no cause of its own. Pure.

@@ -4,10 +4,12 @@
 #include "logs/lives.hpp"
 #include "logs/merge.hpp"
 #include "logs/nodes.hpp"
+#include "logs/outputs.hpp"
 
 #include <algorithm>
 #include <list>
 #include <map>
+#include <set>
 
 namespace rmqha::logs {
 
@@ -16,6 +18,11 @@ bool Diagnosis::incident() const
     return !causes.empty() || !errors.empty() || std::any_of(timeline.begin(), timeline.end(), [](Episode const& episode) {
         return traits_of(episode.kind).severity >= Severity::warning;
     });
+}
+
+bool Diagnosis::is_complete() const
+{
+    return not_read() == 0 && begun_late == 0 && gaps.empty();
 }
 
 std::size_t Diagnosis::not_read() const
@@ -35,6 +42,7 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
         sources.push_back([&reader, &nodes, &input, log] {
             auto event = reader.next();
             if (event) {
+                event->is_of_output = input.is_output;
                 auto const within = event->node;
                 auto const source = reader.name_of(within);
                 event->node = nodes.number_of(log, within, input, source);
@@ -47,6 +55,16 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
         });
     }
     Merge merge(std::move(sources));
+    Outputs outputs;
+    std::set<std::string> with_log;
+    for (std::size_t log = 0; auto& reader : readers) { // each has read up to its first event
+        if (auto const& input = inputs[log++]; !input.is_output && !input.node.empty()) {
+            with_log.insert(input.node);
+            if (auto const first = reader.reports().front().first; first || input.reaches_back) {
+                outputs.add_log(nodes.number_of(log - 1, 0, input, {}), first.value_or(Time()));
+            }
+        }
+    }
     Lives lives;
     Downgrades downgrades;
     Timeline timeline;
@@ -58,6 +76,9 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
         }
     };
     while (auto const event = merge.next()) {
+        if (!outputs.counts(*event)) {
+            continue;
+        }
         if (auto const death = event->kind == Kind::other_error ? std::nullopt : lives.see(*event)) {
             put(*death);
         }
@@ -71,7 +92,8 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
     Diagnosis diagnosis;
     std::vector<std::size_t> numbers;
     for (std::size_t log = 0; auto& reader : readers) {
-        auto const reports = reader.reports();
+        bool const only_adds = inputs[log].is_output && with_log.contains(inputs[log].node);
+        auto const reports = only_adds ? std::vector<LogReport>() : reader.reports();
         bool const told =
             std::ranges::any_of(reports, [](LogReport const& report) { return report.first.has_value(); });
         for (std::size_t node = 0; node < reports.size(); ++node) {
@@ -130,7 +152,7 @@ std::vector<LogReport> begun_after(std::vector<LogReport> const& logs, Time sinc
     }
     std::vector<LogReport> late;
     for (auto const& [node, log] : earliest) {
-        if (*log.first > since && (!log.from_start || log.container)) {
+        if (*log.first > since && !log.reaches_back && (!log.from_start || log.container)) {
             late.push_back(log);
         }
     }

@@ -29,9 +29,12 @@ struct Diagnosis {
     std::vector<Repeat> refusals{}; ///< of clients, the most frequent first
     std::vector<Repeat> errors{};   ///< that no rule knows, likewise
     std::size_t begun_late = 0;     ///< nodes whose logs do not reach back to `since`, see begun_after()
+    std::vector<std::string> gaps{}; ///< why it is not known whether a node is running now, for each such node
 
     /// Something went wrong: a cause or an error was found, or a row is worse than informative.
     bool incident() const;
+    /// All was seen that it takes to say "no incident".
+    bool is_complete() const;
     /// Logs that could not be read, or not to their end.
     std::size_t not_read() const;
 };

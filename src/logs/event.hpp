@@ -124,6 +124,7 @@ struct Event {
     std::string host{};
     std::string vhost{};
     std::string connection{}; ///< the name that the client has given it
+    bool is_of_output = false; ///< see LogInput::is_output
 };
 
 /// Whether a node has a new database with which it has not served yet, after an event of this kind.

@@ -119,6 +119,8 @@ void LogReader::end()
             m_problem->hint = fmt::format("Unpack it first: {} {} | rmqha failover diagnose -", tool,
                                           m_input.path == "-" ? "FILE" : m_input.path);
         }
+    } else if (m_input.reaches_back) {
+        return;
     } else if (m_bytes == 0) {
         fail(ExitCode::data, "empty");
     } else if (!has_messages()) {
@@ -203,6 +205,7 @@ std::vector<LogReport> LogReader::reports()
         LogReport report{m_input.path, m_input.node, stream.bytes, scanner.lines(),
                          {},           {},           problem,      m_from_start.contains(reports.size())};
         report.container = m_input.container;
+        report.reaches_back = m_input.reaches_back;
         if (scanner.prefixed() > 0) {
             report.first = scanner.first();
             report.last = scanner.last();

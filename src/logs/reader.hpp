@@ -38,6 +38,8 @@ struct LogInput {
     bool extra = false; ///< may be missing, empty or no log, which is no problem then
     Fetch fetch{};      ///< what is at `path`; null: it is a file here
     std::optional<ContainerInfo> container{};
+    bool is_output = false;    ///< of the node's starts: beside its log, only their failures count
+    bool reaches_back = false; ///< to the time that was asked for, wherever it begins; so it may be empty
 };
 
 /// Why a log told nothing, or not all.
@@ -59,6 +61,7 @@ struct LogReport {
     std::optional<LogProblem> problem;
     bool from_start = false; ///< it begins with the start of its node: there was no message before
     std::optional<ContainerInfo> container{};
+    bool reaches_back = false; ///< see LogInput
 };
 
 /// Reads a log from its beginning to its end, in blocks; it may be compressed, and have lines of several nodes, see

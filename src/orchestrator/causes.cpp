@@ -24,8 +24,8 @@ void explain(std::vector<logs::Cause>& causes, Facts const& facts, std::chrono::
     std::erase_if(causes, [&](logs::Cause const& one) {
         bool const is_symptom =
             one.code == "BOOT-FAILED" || one.code == "BOOT-UNFINISHED" || one.code == "PEERS-MISSING";
-        bool const is_explained =
-            one.code == "NODE-LOST" && std::ranges::count(obstacles, one.nodes.front(), &Obstacle::node) > 0;
+        bool const is_explained = (one.code == "NODE-LOST" || one.code == "NODE-DOWN") &&
+                                  std::ranges::count(obstacles, one.nodes.front(), &Obstacle::node) > 0;
         return is_explained || (is_symptom && std::ranges::count(one.nodes, first.waits_for) > 0);
     });
     auto const time = std::chrono::floor<logs::Time::duration>(now);

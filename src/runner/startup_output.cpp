@@ -18,6 +18,9 @@ OutputLines split_output(std::string const& text)
     OutputLines lines;
     std::istringstream stream(text);
     for (std::string line; std::getline(stream, line);) {
+        for (auto at = line.find("\x1B["); at != std::string::npos; at = line.find("\x1B[", at)) { // colours
+            line.erase(at, std::min(line.find('m', at), line.size()) + 1 - at);
+        }
         lines.push_back(line.substr(0, line.find_last_not_of(" \r") + 1));
     }
     return lines;
@@ -51,9 +54,16 @@ std::string final_lines(std::string const& text)
 
 std::string boot_failure_in(std::string const& output)
 {
-    auto const lines = split_output(output);
-    auto const last = std::find_if(lines.rbegin(), lines.rend(), [](std::string const& line) {
-        return line.ends_with("BOOT FAILED") || line.find("Starting broker... completed") != std::string::npos;
+    auto lines = split_output(output);
+    auto const has_started = [](std::string const& line) {
+        return line.find("Starting broker... completed") != std::string::npos;
+    };
+    if (std::ranges::any_of(lines, [](auto const& line) { return logged_error(line) == "BOOT FAILED"; })) {
+        // The journal also has the report as it went to standard error, in between.
+        std::erase_if(lines, [&](auto const& line) { return !logged_error(line) && !has_started(line); });
+    }
+    auto const last = std::find_if(lines.rbegin(), lines.rend(), [&](std::string const& line) {
+        return line.ends_with("BOOT FAILED") || has_started(line);
     });
     if (last == lines.rend() || !last->ends_with("BOOT FAILED")) {
         return {};

@@ -1,5 +1,5 @@
 65
-failover diagnose
+failover diagnose --until 2026-02-01
 config [[contexts.prod.nodes]]
 config host = "127.0.0.1"
 config name = "rabbit@localhost"

@@ -68,7 +68,7 @@ TEST_CASE("nothing at all is a line")
     diagnosis.logs.push_back({.path = "b", .node = "b", .problem = logs::LogProblem{base::ExitCode::data, "empty"}});
     CHECK(
         cmd::diagnose_page(diagnosis, {.layout = {.width = 200}}) ==
-        "no incident: 0 events in 1 log of 100 B, 2026-01-31T12:00:01.000Z to 2026-01-31T12:00:01.000Z; 1 not read\n");
+        "not known: 0 events in 1 log of 100 B, 2026-01-31T12:00:01.000Z to 2026-01-31T12:00:01.000Z; 1 not read\n");
 }
 
 TEST_CASE("what a log says cannot drive the terminal")

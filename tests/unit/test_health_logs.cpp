@@ -100,7 +100,7 @@ TEST_CASE("logs that cannot be read are named as not checked, and UNKNOWN if the
 {
     bool const is_required = GENERATE(false, true);
     auto snapshot = test::healthy_snapshot();
-    auto const refuse = [](health::Snapshot const&) -> std::vector<logs::LogInput> {
+    auto const refuse = [](health::Snapshot const&, base::TimePoint) -> std::vector<logs::LogInput> {
         throw base::Error(base::ExitCode::denied, "ssh: no");
     };
     health::add_recent_logs(snapshot, {.open = refuse, .is_required = is_required}, base::k_never, base::Stop());

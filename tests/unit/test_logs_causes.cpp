@@ -119,6 +119,16 @@ TEST_CASE("a wrong cookie is told of the node that has it")
     CHECK(cause_of(logs).nodes == Codes{"a@h", "c@h", "b@h"});
 }
 
+TEST_CASE("a node that refuses two others has the wrong cookie itself")
+{
+    Logs logs;
+    logs.add("b@h", 1, "** Connection attempt from node 'a@h' rejected. Invalid challenge reply. **", "error");
+    CHECK(cause_of(logs).certainty == logs::Certainty::probable); // either may
+    logs.add("b@h", 2, "** Connection attempt from node 'c@h' rejected. Invalid challenge reply. **", "error");
+    CHECK(cause_of(logs).summary == "b@h has a different Erlang cookie from a@h, c@h");
+    CHECK(cause_of(logs).certainty == logs::Certainty::certain);
+}
+
 TEST_CASE("waiting for peers is probable until the node gives up, and over when it serves")
 {
     Logs logs;

@@ -146,6 +146,7 @@ TEST_CASE("the reason of a failed boot is found in what the broker printed", "[r
     };
     CHECK(output() == "  - Conf file attempted to set unknown variable: new\nBOOT FAILED\n===========\n"
                       "Error during startup: {error,failed_to_prepare_configuration}");
+    CHECK(runner::boot_failure_in("\x1B[38;5;160m" + failure("new") + "BOOT FAILED\n") == output());
     base::write_file(host.folder / "startup_log", failure("old") + "  Starting broker... completed with 0 plugins.\n");
     CHECK(output() == "Kernel pid terminated");
 }
