@@ -423,9 +423,9 @@ Causes boot_failed(Case const& the_case)
     for (auto const& [node, episodes] : nodes) {
         auto cause = cause_of(the_case, "BOOT-FAILED", Certainty::certain, episodes);
         cause.summary = fmt::format("{} failed to boot: {}", node, episodes.back()->detail);
-        cause.remedy = fmt::format(
-            "check its log around {}; the likeliest cause is a recent change of settings, plugins or release",
-            moment_text(episodes.back()->last));
+        cause.remedy = episodes.back()->detail.find("eacces") != std::string::npos
+                           ? "give RabbitMQ's user access to that file and its directory, then: rmqha failover recover " + node
+                           : fmt::format("check its log around {} for the whole error", moment_text(episodes.back()->last));
         auto settings = the_case.of({Kind::setting_refused});
         std::erase_if(settings, [&, &last = *episodes.back()](Episode const* one) {
             return one->node != last.node || one->last < last.last - k_same_boot;

@@ -1,6 +1,8 @@
 #include "logs/pattern.hpp"
 #include "logs/words.hpp"
 
+#include <fmt/format.h>
+
 #include <array>
 #include <cctype>
 
@@ -41,10 +43,34 @@ bool take_lager(Message const& message, Event& event)
     return take_early(message, event);
 }
 
-/// The beginning of an error, and the first plugin that it names if that comes later.
+/// "permission denied (eacces): /PATH" if a file is at fault, else the innermost "{error,...}"; empty if there is none.
+std::string innermost_reason(std::string const& term)
+{
+    constexpr std::array<std::pair<std::string_view, std::string_view>, 6> k_file_errors{{{"eacces", "permission denied"},
+        {"eperm", "operation not permitted"}, {"erofs", "read-only file system"}, {"enoent", "no such file or directory"},
+        {"enotdir", "not a directory"}, {"eio", "input/output error"}}};
+    for (auto const& [code, words] : k_file_errors) {
+        auto const at = term.find(std::string(code) + "}");
+        if (at != std::string::npos && at > 0 && std::isalnum(static_cast<unsigned char>(term[at - 1])) == 0) {
+            auto const before = term.rfind("\"/", at);
+            auto const path = quoted_path(std::string_view(term).substr(before == std::string::npos ? at : before));
+            return fmt::format("{} ({}){}{}", words, code, path.empty() ? "" : ": ", path);
+        }
+    }
+    auto const at = term.rfind("{error,", term.find("{file,")); // a stack trace follows
+    return at == std::string::npos ? "" : first_words(term.substr(at, term.find('}', at) + 1 - at));
+}
+
+/// The beginning of an error, and its innermost reason and the first plugin that it names if those come later.
 std::string boot_error(std::string_view text)
 {
+    constexpr std::size_t k_longest_term = 4096;
     auto error = first_words(text);
+    if (auto const reason = innermost_reason(first_words(text, k_longest_term)); !reason.empty() && !reason.starts_with('{')) {
+        error = reason;
+    } else if (error.find(reason) == std::string::npos) {
+        error += " " + reason;
+    }
     for (auto at = text.find("rabbitmq_"); at != std::string_view::npos; at = text.find("rabbitmq_", at + 1)) {
         auto const name = text.substr(at, text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_", at) - at);
         bool const is_part = at > 0 && (text[at - 1] == '/' || text[at - 1] == '_');

@@ -104,6 +104,20 @@ TEST_CASE("a boot that failed for a known reason has that cause alone")
     CHECK(codes_of(logs.diagnose()) == Codes{"PORT-TAKEN", "BOOT-FAILED", "BOOT-FAILED"});
 }
 
+TEST_CASE("a boot error keeps its innermost reason, however deep that is")
+{
+    auto const summary_of = [](std::string const& reason) {
+        std::string term = "Error during startup: {error,";
+        for (int depth = 0; depth < 9; ++depth) {
+            term += "\n    {shutdown,{failed_to_start_child,some_sup,";
+        }
+        Logs logs;
+        return cause_of(logs.add("a@h", 1, term + reason + ",\n[{m,f,2,[{file,\"m.erl\"}]},{error,other}]}}", "error")).summary;
+    };
+    CHECK(summary_of("{file_error,\n\"/data/names.dets\",\neacces}") == "a@h failed to boot: permission denied (eacces): /data/names.dets");
+    CHECK(summary_of("{error,bad_luck}").ends_with("... {error,bad_luck}"));
+}
+
 TEST_CASE("a wrong cookie is told of the node that has it")
 {
     Logs logs;
