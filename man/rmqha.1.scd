@@ -913,7 +913,12 @@ A command logs in once on each host, and shares that connection among all it run
 ends with rmqha, even if that is killed. If a master connection of your own is open, rmqha uses that one.
 
 RabbitMQ's tools must run as root or as RabbitMQ's own user. Log in as one of these, or use *--runner-sudo*,
-which runs the tools with _sudo -n_.
+which runs everything on the host with _sudo -n_. In effect, that needs root: a narrower rule in sudoers would still allow
+programs that can do anything. These are the programs:
+
+- to look at a node and read its logs: RabbitMQ's tools, _systemctl_, _journalctl_, _env_ (for _tail_, _cat_, _du_, _df_ and _cp_), _cat_,
+  _date_, _find_, _grep_, _hostname_, _pgrep_, _ps_, _stat_ and _test_,
+- to change it, also _chmod_, _chown_, _cp_, _dd_, _install_, _mkdir_, _mv_, _pkill_, _rm_ and _sh_.
 
 When root calls a tool of Debian's package, its arguments pass through a shell. So if a name contains a dollar sign, a
 backtick, a backslash or a character outside ASCII, rmqha runs the tool as the user rabbitmq, by _sh_ and _runuser_;

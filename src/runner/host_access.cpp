@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -26,17 +27,34 @@ NoProgram no_program(std::string const& node, std::string const& program)
             "Root's PATH may have it: --runner-sudo."};
 }
 
+/// sudo runs the program all the same. Anything else that it says counts as a refusal, since that may be in any
+/// language.
+void remove_warnings_of_sudo(std::string& errors)
+{
+    constexpr std::array k_warnings{"sudo: unable to resolve host", "sudo: unable to send audit message",
+                                    "sudo: setrlimit("};
+    while (std::ranges::any_of(k_warnings, [&](char const* warning) { return errors.starts_with(warning); })) {
+        errors.erase(0, std::min(errors.find('\n'), errors.size() - 1) + 1);
+    }
+}
+
 /// Tells what kept a program from being run from what it says of itself.
 void settle_program(base::Finished& finished, std::string const& node, std::string const& program)
 {
-    auto const last = base::last_line(finished.errors); // before it sudo may warn, and run the program all the same
-    bool const no_sudo = finished.status == 1 && last.starts_with("sudo: ");
+    remove_warnings_of_sudo(finished.errors);
+    auto const last = base::last_line(finished.errors);
+    bool const no_sudo =
+        finished.status == 1 && (last.starts_with("sudo: ") || last.starts_with("sudo-rs: ") ||
+                                 last.starts_with("Sorry, user ") || last.find(" sudoers file") != std::string::npos);
     if (finished.status == 127 || (no_sudo && last.ends_with("command not found"))) {
         throw no_program(node, program);
     }
     if (no_sudo) {
-        throw Error(ExitCode::denied, fmt::format("{}: {}", node, last),
-                    "Let that user run it without a password (NOPASSWD in sudoers), or log in as another.");
+        throw Error(
+            ExitCode::denied,
+            fmt::format("{}: sudo does not run {}: {}", node, program, last.substr(last.starts_with("sudo: ") ? 6 : 0)),
+            "Let that user run it without a password (NOPASSWD in sudoers), or log in as another.\n"
+            "For the programs that rmqha needs, see NODE HOSTS in rmqha(1).");
     }
 }
 

@@ -86,7 +86,9 @@ TEST_CASE("sudo has refused when that is the last that is said", "[runner]")
     };
     auto const refused = test::error_of([&] { run("warning: x\\nsudo: a password is required\\n"); });
     CHECK(refused.code() == ExitCode::denied);
-    CHECK(refused.what() == std::string("rabbit@localhost: sudo: a password is required"));
+    CHECK(refused.what() == std::string("rabbit@localhost: sudo does not run sh: a password is required"));
+    CHECK_THROWS(run("Sorry, user ops is not allowed to execute this as root on a.\\n"));
+    CHECK(run("sudo: unable to resolve host a\\n").errors.empty()); // as from `test -d`
     CHECK(run("sudo: unable to resolve host a\\nthe tool failed\\n").status == 1);
 }
 
