@@ -19,6 +19,7 @@ constexpr std::string_view k_install = R"sh(#!/bin/sh
 # The order does not matter: nodes that start later join the others. Run it again to install changed settings; they take effect
 # when the node restarts (rmqha cluster rolling-restart).
 set -eu
+umask 022
 cd "$(dirname "$0")"
 home=/var/lib/rabbitmq
 

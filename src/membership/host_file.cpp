@@ -9,9 +9,9 @@ std::vector<procedure::Command> write_commands(HostFile const& file, std::string
     using Argv = std::vector<std::string>;
     auto const& [node, path, text] = file;
     auto const fresh = path + ".new";
-    return {{node, Argv{"mkdir", "-p", path.substr(0, path.rfind('/'))}},
-            {node, Argv{"install", "-m", "600", "/dev/null", fresh}},
-            {node, Argv{"chown", "--reference=" + cookie, fresh}},
+    return {{node, Argv{"mkdir", "-p", "-m", "755", path.substr(0, path.rfind('/'))}},
+            {node, Argv{"cp", "-fp", cookie, fresh}}, // for its owner: BusyBox has no chown --reference
+            {node, Argv{"chmod", "600", fresh}},
             {node, Argv{"dd", "of=" + fresh, "conv=fsync", "status=none"}, {}, text},
             {node, Argv{"mv", "-fT", fresh, path}}};
 }

@@ -77,7 +77,7 @@ void add_cookie(std::vector<Command>& commands, Node const& node, std::string co
     auto const fresh = file + ".new";
     if (node.lacks_cookie) {
         commands.push_back({node.name, Words{"install", "-m", "600", "/dev/null", fresh}});
-        commands.push_back({node.name, Words{"chown", "--reference=" + file.substr(0, file.rfind('/') + 1), fresh}});
+        commands.push_back({node.name, Words{"chown", (node.owner.empty() ? "rabbitmq" : node.owner) + ":", fresh}});
     } else {
         commands.push_back({node.name, Words{"cp", "-fp", file, fresh}});
     }

@@ -72,7 +72,7 @@ struct Node {
     std::vector<ReplicaGroup> stored_queues{}; ///< in its data directory; read if no peer can list its queues
     /// Its files and directories in which something belongs to root, and not to `owner`; checked after "eacces".
     std::vector<std::string> files_of_root{};
-    std::string owner{};
+    std::string owner{}; ///< of its home; looked up for those files, and if it has no cookie
     std::optional<Renaming> renaming{};
     bool lacks_cookie = false; ///< there is no such file
 

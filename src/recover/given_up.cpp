@@ -12,15 +12,21 @@ std::string given_up_file(runner::Places const& places)
     return places.data + "/rmqha-given-up";
 }
 
-procedure::Command record_given_up(Node const& survivor, std::vector<std::string> const& names)
+std::vector<procedure::Command> record_given_up(Node const& survivor, std::vector<std::string> const& names)
 {
     using Argv = std::vector<std::string>;
     auto const file = given_up_file(survivor.places);
-    return {.node = survivor.name,
-            .what =
-                names.empty() ? Argv{"rm", "-f", "--", file} : Argv{"dd", "of=" + file, "conv=fsync", "status=none"},
-            .input = fmt::format("{}", fmt::join(names, " ")),
-            .offline = survivor.process == runner::ProcessState::stopped};
+    auto const command = [&](Argv argv, std::string input) {
+        return procedure::Command{.node = survivor.name,
+                                  .what = std::move(argv),
+                                  .input = std::move(input),
+                                  .offline = survivor.process == runner::ProcessState::stopped};
+    };
+    if (names.empty()) {
+        return {command({"rm", "-f", "--", file}, {})};
+    }
+    return {command({"dd", "of=" + file, "conv=fsync", "status=none"}, fmt::format("{}", fmt::join(names, " "))),
+            command({"chmod", "644", file}, {})}; // a later recovery may log in as RabbitMQ's user
 }
 
 std::vector<std::string> given_up_nodes(Facts const& facts)

@@ -15,7 +15,7 @@ namespace rmqha::recover {
 std::string given_up_file(runner::Places const& places);
 
 /// Writes it anew. Pure.
-procedure::Command record_given_up(Node const& survivor, std::vector<std::string> const& names);
+std::vector<procedure::Command> record_given_up(Node const& survivor, std::vector<std::string> const& names);
 
 /// The nodes that a survivor has given up, and does not count as members again. Pure.
 std::vector<std::string> given_up_nodes(Facts const& facts);

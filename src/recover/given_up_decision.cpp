@@ -113,7 +113,7 @@ std::optional<Step> readmit_step(Facts const& facts, Wanted const& wanted, Tried
                         .node = node->name,
                         .reason = "nodes that it gave up are members again",
                         .loss = {},
-                        .commands = {record_given_up(*node, still)},
+                        .commands = record_given_up(*node, still),
                         .finishing = true};
         }
     }

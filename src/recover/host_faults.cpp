@@ -26,7 +26,6 @@ void add_files_of_root(Node& node, HostQuery const& query)
 {
     auto const& places = node.places;
     node.files_of_root.clear();
-    node.owner = base::last_line(query({"stat", "-Lc", "%U", parent_of(places.cookie)}));
     if (node.owner.empty() || node.owner == "root") {
         return;
     }
@@ -75,6 +74,7 @@ void add_host_faults(Facts& facts, runner::Runner& runner, base::TimePoint deadl
             return run_on_files(runner, node, std::move(argv), deadline, stop).value_or(base::Finished{}).output;
         };
         if (node.life.was_denied || node.last_words.find("eacces") != std::string::npos) {
+            node.owner = owner_of_home(runner, node, deadline, stop);
             add_files_of_root(node, query);
         }
         auto const state = classify(facts, node);
@@ -101,8 +101,8 @@ std::optional<Stuck> stuck_at_host_fault(Node const& node)
 {
     Command const stop{node.name, runner::Act::stop};
     if (auto const& renaming = node.renaming) {
-        auto const setting =
-            fmt::format("(echo; echo NODENAME={}) >>/etc/rabbitmq/rabbitmq-env.conf", base::shell_word(renaming->from));
+        auto const setting = fmt::format("umask 022; (echo; echo NODENAME={}) >>/etc/rabbitmq/rabbitmq-env.conf",
+                                         base::shell_word(renaming->from));
         return Stuck{
             node.name,
             fmt::format("its host was renamed: RabbitMQ calls itself {} there, and does not use the data of {}",

@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "base/last_line.hpp"
 #include "logs/words.hpp"
 #include "recover/given_up.hpp"
 #include "recover/look_around.hpp"
@@ -117,6 +118,9 @@ private:
         m_node.cookie = text_of(texts[1]);
         m_node.cookie.erase(m_node.cookie.find_last_not_of("\r\n") + 1); // an editor's, or echo's: Erlang ignores it
         m_node.lacks_cookie = is_missing(texts[1]);
+        if (m_node.lacks_cookie) {
+            m_node.owner = owner_of_home(m_runner, m_node, m_deadline, m_stop);
+        }
         std::istringstream given_up(text_of(texts[2]));
         m_node.gave_up.assign(std::istream_iterator<std::string>(given_up), {});
         if (auto const* const error = std::get_if<base::Error>(&texts[3]); error == nullptr) {
@@ -290,6 +294,12 @@ std::optional<base::Finished> run_on_files(runner::Runner& runner, Node const& n
     } catch (base::Error const&) {
         return std::nullopt;
     }
+}
+
+std::string owner_of_home(runner::Runner& runner, Node const& node, base::TimePoint deadline, base::Stop const& stop)
+{
+    auto const home = node.places.cookie.substr(0, node.places.cookie.rfind('/') + 1);
+    return base::last_line(run_on_files(runner, node, {"stat", "-Lc", "%U", home}, deadline, stop).value_or(base::Finished{}).output);
 }
 
 Node look_at(runner::Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop)

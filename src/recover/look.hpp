@@ -14,6 +14,9 @@ Node look_at(runner::Runner& runner, std::string const& node, base::TimePoint de
 std::optional<base::Finished> run_on_files(runner::Runner& runner, Node const& node, std::vector<std::string> argv,
                                            base::TimePoint deadline, base::Stop const& stop);
 
+/// The user who runs RabbitMQ; empty if that cannot be seen. Throws Interrupted.
+std::string owner_of_home(runner::Runner& runner, Node const& node, base::TimePoint deadline, base::Stop const& stop);
+
 /// All nodes at once.
 Facts look_at_all(runner::Runner& runner, std::vector<std::string> const& nodes, base::TimePoint deadline,
                   base::Clock const& clock, base::Stop const& stop);

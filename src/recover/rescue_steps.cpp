@@ -196,7 +196,7 @@ void add_fencing(Step& step, Facts const& facts, RescueOptions const& options)
     for (auto const& survivor : survivors_in(facts, options).nodes) {
         std::set<std::string> names(survivor.gave_up.begin(), survivor.gave_up.end());
         names.insert(options.lost.begin(), options.lost.end());
-        step.commands.push_back(record_given_up(survivor, {names.begin(), names.end()}));
+        std::ranges::copy(record_given_up(survivor, {names.begin(), names.end()}), std::back_inserter(step.commands));
     }
     for (auto const& node : facts.nodes) {
         if (contains(options.lost, node.name) && node.has_data &&
