@@ -80,7 +80,7 @@ base::ExitCode show_beside_file(Context& outer, std::string const& path)
         .runner = *runner, .clock = context.clock, .stop = context.stop, .deadline = context.deadline(k_hosts_time)};
     recover::Lookout lookout(world);
     auto facts = membership::look_for_form(cluster, lookout, world);
-    membership::add_restarts(facts, world);
+    membership::add_running_settings(facts, world);
     for (auto const& node : facts.nodes.nodes) {
         if (!node.unreached.empty()) {
             context.console.warn(fmt::format("{}: {}", node.name, node.unreached));

@@ -109,6 +109,11 @@ std::vector<Comparison> settings_of(Blueprint const& cluster, FormFacts const& f
         // `cluster form` wrote this one for a release with Mnesia; later ones ignore it.
         declared.try_emplace(setting.first, setting.first == "cluster_partition_handling" ? setting.second : k_not_set);
     }
+    if (auto const running = facts.running.find(node.name); running != facts.running.end()) {
+        for (auto const& [key, other] : running->second.others) {
+            found[key] = other.value.empty() ? k_not_set : other.value;
+        }
+    }
     for (auto const& [key, value] : declared) {
         auto const& there = found.try_emplace(key, k_not_set).first->second;
         if (there != value || cluster.settings.contains(key)) {
@@ -133,8 +138,8 @@ std::vector<Comparison> compare(Blueprint const& cluster, FormFacts const& facts
     }
     std::ranges::stable_sort(settings, {}, &Comparison::what);
     all.insert(all.end(), settings.begin(), settings.end());
-    for (auto const& [name, restarted] : facts.restarted) {
-        if (restarted != true) {
+    for (auto const& [name, running] : facts.running) {
+        if (auto const& restarted = running.restarted; restarted != true) {
             add_value(all, {"restarted with these settings", "yes", yes_or_no(restarted.has_value(), false), {name}});
         }
     }

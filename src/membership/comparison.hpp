@@ -19,7 +19,8 @@ struct Comparison {
 };
 
 /// The blueprint beside the nodes: membership, plugins, then settings. Settings are those in the file that `form`
-/// writes on each host; the ones that it adds by itself are listed only where they differ. Passwords are hidden. Pure.
+/// writes on each host, as far as the node reads and uses them; the ones that it adds by itself are listed only where
+/// they differ. Passwords are hidden. Pure.
 std::vector<Comparison> compare(Blueprint const& cluster, FormFacts const& facts);
 
 } // namespace rmqha::membership

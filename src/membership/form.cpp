@@ -351,6 +351,17 @@ Decision final_step(FormFacts const& facts, Blueprint const& cluster)
                          fmt::format("Add it to the file, or remove it: rmqha cluster forget {}", member)};
         }
     }
+    for (auto const& [name, running] : facts.running) {
+        if (!running.problem.empty()) {
+            return Stuck{name, "its settings cannot be checked: " + running.problem, "Run the same command again."};
+        }
+        if (!running.others.empty()) {
+            auto const& [key, other] = *running.others.begin();
+            return Stuck{
+                name, fmt::format("the setting {} is not in force: {}", key, other.reason),
+                "Correct that, restart the node (rmqha cluster rolling-restart), and run the same command again."};
+        }
+    }
     return procedure::Done{};
 }
 

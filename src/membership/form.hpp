@@ -2,6 +2,7 @@
 
 #include "membership/blueprint.hpp"
 #include "membership/join.hpp"
+#include "membership/running_settings.hpp"
 #include "recover/decision.hpp"
 
 #include <map>
@@ -20,7 +21,7 @@ struct FormFacts {
     /// What nodes hold that are no members of a larger cluster; asked for when they run.
     std::map<std::string, Holdings> holdings;
     std::map<std::string, runner::Autostart> autostarts{}; ///< of nodes that a systemd unit starts
-    std::map<std::string, base::Told<bool>> restarted{};   ///< since the settings changed; see add_restarts()
+    std::map<std::string, RunningSettings> running{};      ///< see add_running_settings()
 };
 
 /// The node that the others join: one that has survived a rescue, else the first member of a larger cluster, else the
@@ -41,7 +42,7 @@ procedure::Decision prepare_step(FormFacts const& facts, Blueprint const& cluste
 /// The next node that has to join; empty: none has. Pure.
 std::string next_joiner(FormFacts const& facts, Blueprint const& cluster);
 
-/// Done once all are members, and nobody else is. Pure.
+/// Done once all are members, nobody else is, and no node has other settings than its file. Pure.
 procedure::Decision final_step(FormFacts const& facts, Blueprint const& cluster);
 
 /// All steps, as far as they can be foreseen: the last of them may be a Stuck. Pure.

@@ -5,7 +5,6 @@
 #include "base/random.hpp"
 #include "membership/host_file.hpp"
 #include "membership/query.hpp"
-#include "recover/erlang.hpp"
 #include "recover/replica_decision.hpp"
 
 #include <algorithm>
@@ -139,6 +138,9 @@ public:
         }
         auto const joiner = next_joiner(m_facts, m_cluster);
         if (joiner.empty()) {
+            if (m_facts.running.empty()) {
+                add_running_settings(m_facts, m_world);
+            }
             decision = final_step(m_facts, m_cluster);
             return std::holds_alternative<procedure::Done>(decision) ? complete_replicas() : decision;
         }
@@ -240,21 +242,18 @@ FormFacts look_for_form(Blueprint const& cluster, recover::Lookout& lookout, Wor
     return facts;
 }
 
-void add_restarts(FormFacts& facts, World const& world)
+void add_running_settings(FormFacts& facts, World const& world)
 {
-    constexpr auto* k_started_later = R"erl(
-{ok, Info} = file:read_file_info(_1, [{time, posix}]),
-element(6, Info) =< erlang:convert_time_unit(erlang:system_info(start_time) + erlang:time_offset(), native, second).
-)erl";
+    std::map<std::string, std::future<RunningSettings>> answers;
     for (auto const* const node : facts.nodes.serving()) {
         if (facts.settings.contains(node->name)) {
-            runner::Job const job{.argv = recover::eval_command(k_started_later, {node->places.settings}),
-                                  .input = {},
-                                  .deadline = world.deadline};
-            auto const answer = base::last_line(world.runner.run(node->name, job, world.stop).output);
-            facts.restarted[node->name] =
-                answer == "true" || answer == "false" ? base::Told<bool>(answer == "true") : std::nullopt;
+            answers[node->name] = std::async(std::launch::async, [&, node] {
+                return ask_for_running_settings(*node, facts.settings.at(node->name), world);
+            });
         }
+    }
+    for (auto& [name, answer] : answers) {
+        facts.running[name] = answer.get();
     }
 }
 

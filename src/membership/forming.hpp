@@ -12,7 +12,7 @@ namespace rmqha::membership {
 /// something is not known, and Interrupted.
 FormFacts look_for_form(Blueprint const& cluster, recover::Lookout& lookout, procedure::World const& world);
 /// Asks the nodes that serve whether they were started after their settings were written.
-void add_restarts(FormFacts& facts, procedure::World const& world);
+void add_running_settings(FormFacts& facts, procedure::World const& world);
 
 /// Makes the nodes one cluster, as the blueprint has it. Throws as procedure::run() does; Interrupted between two
 /// steps.

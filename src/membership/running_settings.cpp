@@ -1,0 +1,57 @@
+#include "membership/running_settings.hpp"
+
+#include "maintenance/node_config.hpp"
+#include "recover/erlang.hpp"
+
+#include <algorithm>
+#include <sstream>
+
+namespace rmqha::membership {
+namespace {
+
+/// Whether the node has booted with the file as it is, and how it handles partitions.
+constexpr auto* k_booted_with = R"erl(
+Start = erlang:convert_time_unit(erlang:system_info(start_time) + erlang:time_offset(), native, second),
+Read = case file:read_file_info(_1, [{time, posix}]) of {ok, Info} -> element(6, Info) =< Start; _ -> false end,
+Known = [F || F <- rabbit_config:config_files(), unicode:characters_to_binary(F) == unicode:characters_to_binary(_1)],
+io:format("~p ~0p~n", [Read andalso Known /= [], application:get_env(rabbit, cluster_partition_handling, none)]).
+)erl";
+
+} // namespace
+
+RunningSettings ask_for_running_settings(recover::Node const& node, std::string const& text,
+                                         procedure::World const& world)
+{
+    auto const& path = node.places.settings;
+    auto const answer = maintenance::read_node_configs(world.runner, {node.name}, world.deadline, world.stop);
+    auto const* const configs = management::value_of(answer);
+    if (configs == nullptr) {
+        return {.problem = std::get<management::Problem>(answer).reason};
+    }
+    RunningSettings running;
+    std::string has_booted;
+    std::string handling;
+    runner::Job const job{
+        .argv = recover::eval_command(k_booted_with, {path}), .input = {}, .deadline = world.deadline};
+    std::istringstream(world.runner.run(node.name, job, world.stop).output) >> has_booted >> handling;
+    if (has_booted == "true" || has_booted == "false") {
+        running.restarted = has_booted == "true";
+    }
+    auto const& read = configs->front().settings;
+    bool const is_read = std::ranges::count(read, path, &maintenance::Setting::file) > 0;
+    for (auto const& [file, key, value] : maintenance::settings_in(path, text)) {
+        auto const last =
+            std::find_if(read.rbegin(), read.rend(), [&key = key](auto const& one) { return one.key == key; });
+        if (last == read.rend() || last->value != value) {
+            running.others[key] = {.value = last == read.rend() ? "" : last->value,
+                                   .reason = is_read ? last->file + " overrides it" : "RabbitMQ cannot read " + path};
+        } else if (key == "cluster_partition_handling" && running.restarted == true && handling != "none" &&
+                   !handling.starts_with('{') && handling != value) {
+            running.others[key] = {.value = handling,
+                                   .reason = "it runs with " + handling + ", perhaps from advanced.config"};
+        }
+    }
+    return running;
+}
+
+} // namespace rmqha::membership
