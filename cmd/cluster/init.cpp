@@ -100,7 +100,9 @@ ExitCode init_systemd(Context& context, InitOptions const& options)
         context, options.deployment,
         {.name = options.name,
          .files = files_for_systemd(cluster, new_secrets()),
-         .notes = {deploy::survival(static_cast<int>(cluster.hosts.size()))},
+         .notes = {deploy::survival(static_cast<int>(cluster.hosts.size())),
+                   fmt::format("The files are for RabbitMQ {}; for an older release, give --release.",
+                               to_string(cluster.series))},
          .next = {fmt::format("scp -r . root@{}:{}   # and to the other hosts", cluster.hosts.front(), options.name),
                   fmt::format("ssh root@{0} ./{1}/install {0}", cluster.hosts.front(), options.name)}});
 }

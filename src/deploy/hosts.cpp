@@ -39,6 +39,13 @@ if [ -z "$host" ]; then
     exit 1
 fi
 
+installed=$(rabbitmqctl version | tail -n 1)
+if [ "$(printf '%s\n' %series% "$installed" | sort -V | head -n 1)" != %series% ]; then
+    echo "$0: these files are for RabbitMQ %series% or later, and this host has ${installed:-none}" >&2
+    echo "Write them for that release: rmqha cluster init systemd --release $(echo "${installed:-%series%}" | cut -d. -f1,2) %hosts%" >&2
+    exit 1
+fi
+
 new=yes
 if cmp -s cookie "$home/.erlang.cookie" && [ -d "$home/mnesia/rabbit@$host" ]; then
     new=
