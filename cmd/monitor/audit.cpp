@@ -22,6 +22,7 @@
 #include "zones/round_trips.hpp"
 
 #include <algorithm>
+#include <future>
 #include <memory>
 #include <set>
 
@@ -54,6 +55,32 @@ ExitCode code_of(std::vector<audit::Finding> const& findings)
     return any([](Severity severity) { return severity == Severity::unknown; }) ? ExitCode::partial : ExitCode::ok;
 }
 
+/// Only Mnesia has this setting, and HTTP does not report it. Nothing is added unless all nodes answer.
+void add_partition_handling(Context& context, audit::Facts& facts)
+{
+    auto const* const khepri = value_of(facts.snapshot.khepri);
+    auto const& nodes = facts.snapshot.running;
+    if (!facts.environments.empty() || (khepri != nullptr && *khepri) || nodes.size() < 2 || !has_host_access(context)) {
+        return;
+    }
+    auto const runner = make_runner(context);
+    auto const deadline = context.deadline(k_zone_audit_time) - health::k_last_words;
+    std::map<std::string, std::future<std::optional<std::string>>> answers;
+    for (auto const& node : nodes) {
+        answers[node] = std::async(std::launch::async, [&] {
+            return maintenance::ask_for_partition_handling(*runner, node, deadline, context.stop);
+        });
+    }
+    for (auto& [node, answer] : answers) {
+        auto const handling = answer.get();
+        if (!handling) {
+            facts.partition_handling.clear();
+            return;
+        }
+        facts.partition_handling[node] = *handling;
+    }
+}
+
 zones::Report zone_report(Context& context, audit::Facts const& facts, AuditOptions const& options)
 {
     zones::Report report{.layout = zone_locator(context)(facts.snapshot)};
@@ -65,16 +92,11 @@ zones::Report zone_report(Context& context, audit::Facts const& facts, AuditOpti
     collecting.deadline = std::min(deadline, context.clock.now() + k_audit_time);
     auto replicas = safety::collect_stop_facts(collecting, context.transport(), context.stop);
     replicas.partition_handling = audit::partition_handling(facts.environments);
-    if (has_host_access(context)) {
-        auto const runner = make_runner(context);
-        if (std::ranges::count(options.skipped, audit::k_zone_round_trip) == 0) {
-            report.round_trips = zones::measure_round_trips(replicas.snapshot, *runner, deadline, context.stop);
-        }
-        auto const* const khepri = value_of(replicas.snapshot.khepri);
-        if (!replicas.partition_handling && khepri != nullptr && !*khepri && !replicas.snapshot.running.empty()) {
-            replicas.partition_handling = maintenance::ask_for_partition_handling(
-                *runner, *replicas.snapshot.running.begin(), deadline, context.stop);
-        }
+    if (!replicas.partition_handling && !facts.partition_handling.empty()) {
+        replicas.partition_handling = facts.partition_handling.begin()->second;
+    }
+    if (has_host_access(context) && std::ranges::count(options.skipped, audit::k_zone_round_trip) == 0) {
+        report.round_trips = zones::measure_round_trips(replicas.snapshot, *make_runner(context), deadline, context.stop);
     }
     report.survival = safety::zone_survival_of(replicas, report.layout);
     return report;
@@ -132,6 +154,7 @@ Audit audit_of(Context& context, AuditOptions const& options)
     facts.now = audit.time = context.clock.wall();
     facts.environments = std::move(environments);
     facts.deep = static_cast<std::uint64_t>(settings.thresholds.queue_backlog_max.warning);
+    add_partition_handling(context, facts);
     facts.zones = zone_report(context, facts, options);
     facts.orchestrator = orchestrator_facts(context, orchestrator::Depth::containers);
     if (auto const home = facts.orchestrator.set ? home_of_settings(facts.orchestrator) : ""; !home.empty()) {

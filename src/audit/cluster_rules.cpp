@@ -67,7 +67,12 @@ Findings partition_ignored(Facts const& facts)
         return {}; // whoever has the majority goes on
     }
     Seen ignoring;
-    bool told = false;
+    bool told = !facts.partition_handling.empty();
+    for (auto const& [node, handling] : facts.partition_handling) {
+        if (handling == "ignore") {
+            ignoring.add(node);
+        }
+    }
     for (auto const& environment : facts.environments) {
         told = told || environment.partition_handling;
         if (environment.partition_handling == "ignore") {

@@ -57,6 +57,7 @@ struct Facts {
     Answer<std::vector<management::PolicyQueue>> transient_messages{};
 
     std::vector<Environment> environments;
+    std::map<std::string, std::string> partition_handling{}; ///< by node, as asked on its host
     std::uint64_t deep = 1000; ///< messages from which on a queue is deep: queue_backlog_max
     zones::Report zones{};
     orchestrator::Facts orchestrator{};
