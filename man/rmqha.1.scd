@@ -1007,6 +1007,8 @@ have an extra minute to answer the prompt or the password command.
 When a broker refuses the password, rmqha reads the file or runs the command again, and logs in with the new password if
 there is one. So you can rotate it while commands run: write the file first, then change it in the broker. A command runs
 at most every 3 seconds, and for up to 20. Standard input, pipes, variables and URIs are read only once.
+A credential of systemd is a copy. So under the units that come with rmqha, a service exits with 77 when all nodes refuse
+its password, and systemd starts it again with the new one.
 
 # SECRETS
 

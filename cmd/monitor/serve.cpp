@@ -6,6 +6,7 @@
 
 #include "alerts/alerts.hpp"
 #include "base/units.hpp"
+#include "config/credentials.hpp"
 #include "health/prometheus.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
@@ -65,6 +66,7 @@ private:
         snapshot.unsynced_since = alerts::unsynced_since(m_counted);
         auto const why = why_not_reached(snapshot);
         tell(why ? why->what() : std::string());
+        exit_for_new_password(why);
         auto report = report_of(snapshot, why);
         auto collected = serve::after(*m_board.get(), {.snapshot = std::move(snapshot),
                                                        .problem = why ? why->what() : std::string(),
@@ -79,6 +81,15 @@ private:
         report.findings.resize(found);
         if (alert(report)) {
             show(*m_board.get(), report, !why);
+        }
+    }
+
+    /// A password that never worked is reported in the metrics for a while first.
+    void exit_for_new_password(std::optional<Error> const& why)
+    {
+        m_may_exit_at = why ? m_may_exit_at : m_context.clock.now();
+        if (why && m_context.clock.now() >= m_may_exit_at) {
+            config::exit_for_new_credentials(*why);
         }
     }
 
@@ -152,6 +163,7 @@ private:
     serve::Board& m_board;
     health::Snapshots m_snapshots;
     std::string m_problem;
+    base::TimePoint m_may_exit_at = m_context.clock.now() + std::chrono::minutes(1);
     alerts::CountedFindings m_counted;     ///< up to the last collection
     health::CheckState m_uptimes;          ///< of the nodes, when they last told them; nothing else of it
     std::vector<health::Notice> m_notices; ///< commands have not taken them yet

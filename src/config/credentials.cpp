@@ -244,6 +244,13 @@ base::Credentials find_credentials(Settings const& settings, CredentialSources c
     return found;
 }
 
+void exit_for_new_credentials(base::Error const& failure)
+{
+    if (failure.code() == base::ExitCode::denied && base::environment("CREDENTIALS_DIRECTORY")) {
+        throw base::Error(failure.code(), failure.what(), "Exiting, so that systemd reads the password again.");
+    }
+}
+
 std::optional<std::string> ask_password(std::string const& prompt, base::TimePoint deadline, base::Stop const& stop)
 {
     base::Fd const terminal(::open("/dev/tty", O_RDWR | O_NOCTTY | O_CLOEXEC));

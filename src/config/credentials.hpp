@@ -2,6 +2,7 @@
 
 #include "base/clock.hpp"
 #include "base/connection_options.hpp"
+#include "base/error.hpp"
 #include "config/settings.hpp"
 
 #include <functional>
@@ -47,6 +48,10 @@ std::optional<SecretPlace> password_place(Settings const& settings, CredentialSo
 /// Interrupted while the command or the prompt is waited for.
 base::Credentials find_credentials(Settings const& settings, CredentialSources const& sources, base::TimePoint deadline,
                                    base::Stop const& stop);
+
+/// Throws `failure` if it is a refused login, and this is a service with credentials of systemd: those are copies,
+/// which only a restart renews.
+void exit_for_new_credentials(base::Error const& failure);
 
 /// Asks on the terminal (/dev/tty) without echo; nothing when there is none. The terminal is put right again also when
 /// the deadline passes (Error(timeout)) or a stop comes (Interrupted).

@@ -10,6 +10,7 @@
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "client/node_state.hpp"
+#include "config/credentials.hpp"
 #include "failover/event_text.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
@@ -115,6 +116,9 @@ void Actor::look_at_login(health::Snapshot const& snapshot)
 {
     auto const why = why_not_reached(snapshot);
     bool const refused = why && why->code() == base::ExitCode::denied;
+    if (refused) {
+        config::exit_for_new_credentials(*why);
+    }
     trouble("login", refused ? "access denied on all nodes; a password file or command is read again" : "");
 }
 

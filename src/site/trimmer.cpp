@@ -2,6 +2,7 @@
 
 #include "base/process.hpp"
 #include "base/units.hpp"
+#include "config/credentials.hpp"
 #include "output/console.hpp"
 #include "site/fence.hpp"
 #include "site/lock.hpp"
@@ -161,6 +162,11 @@ void run_trimmer(Pair& pair, TrimOptions const& options, std::function<void(Trim
     for (auto const end = session.deadline(base::milliseconds::max()); session.clock.now() < end;) {
         if (auto const event = trimmer.round(); event != last && session.clock.now() < end) {
             report(last = event);
+        }
+        for (auto const* const site : {&pair.active(), &pair.standby()}) {
+            if (auto const& failure = pair.failure(*site)) {
+                config::exit_for_new_credentials(*failure);
+            }
         }
         trimmer.receive_until(std::min(end, session.clock.now() + options.interval));
     }
