@@ -65,6 +65,16 @@ std::size_t add_replicas(Context& context, runner::Runner& runner, JoinOptions c
     return failed;
 }
 
+/// `cluster forget` disables the unit, and so do RPM packages.
+void warn_unless_enabled(Context& context, runner::Runner& runner, std::string const& node)
+{
+    auto const unit = runner.status(node, context.clock.now() + std::chrono::minutes(1), context.stop).supervision;
+    if (unit && unit->autostart && !unit->autostart->enabled) {
+        context.console.warn(fmt::format("{} does not start when its host boots. To change that: {}", node,
+                                         runner.describe(node, unit->autostart->enable)));
+    }
+}
+
 ExitCode join_cluster(Context& context, JoinOptions const& options)
 {
     auto const known = known_nodes(context);
@@ -115,6 +125,9 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
             replicas->failed = add_replicas(context, *runner, {.node = joiner, .to = peer}, journal);
         }
         comparison = outcome.done() ? check.finish() : std::nullopt;
+        if (outcome.done() && !plans) {
+            warn_unless_enabled(context, *runner, joiner);
+        }
     };
     run_procedure(context,
                   {.runner = *runner,

@@ -35,6 +35,7 @@ Step end_node(Node const& node, Node const* peer, std::string const& held)
     }
     step.commands.push_back({node.name, Words{"rabbitmqctl", "reset"}});
     step.commands.push_back({node.name, runner::Act::stop});
+    add_retirement(step.commands, node);
     step.commands.push_back({node.name, Words{"rm", "-rf", "--", places.data, places.cookie, places.settings}});
     return step;
 }

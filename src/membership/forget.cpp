@@ -169,6 +169,7 @@ Step leave(ForgetFacts const& facts, Node const& peer)
     } else {
         step.loss = fmt::format("the membership of {}, which cannot start again with the data it has", leaver.name);
     }
+    add_retirement(step.commands, leaver);
     if (facts.objections && !facts.objections->empty()) { // it is forced
         step.loss += "; " + text_of(*facts.objections);
     }
@@ -202,6 +203,16 @@ procedure::Decision shrink_step(ForgetFacts const& facts, Node const& peer, reco
 }
 
 } // namespace
+
+void add_retirement(std::vector<procedure::Command>& commands, Node const& node)
+{
+    if (node.is_backing_off()) {
+        commands.push_back({node.name, runner::Act::stop});
+    }
+    if (node.supervision && node.supervision->autostart && node.supervision->autostart->enabled) {
+        commands.push_back({node.name, node.supervision->autostart->disable});
+    }
+}
 
 std::optional<Stuck> without_majority(Node const& peer, std::string const& leaver)
 {

@@ -38,6 +38,10 @@ std::optional<procedure::Command> count_of_remains(ForgetFacts const& facts);
 /// alone. Pure.
 std::optional<procedure::Stuck> without_majority(recover::Node const& peer, std::string const& leaver);
 
+/// Keeps systemd from starting a node that has left: it would fail in a loop, or take clients as a cluster of its own.
+/// Pure.
+void add_retirement(std::vector<procedure::Command>& commands, recover::Node const& node);
+
 struct ForgetWanted {
     bool force = false; ///< whatever queues lose
 };

@@ -211,3 +211,11 @@ TEST_CASE("a node that is down is not removed with copies that queues wait for",
     facts.snapshot.queues->front().leader = "r3@h3";
     CHECK(membership::objections_to_leaving(facts, "r3@h3", false).at(0).code == "STOP-QUEUE-OFFLINE");
 }
+
+TEST_CASE("a node that has left is not started again by its host", "[members]")
+{
+    auto facts = forgettable();
+    facts.nodes.node(k_c).supervision.emplace().autostart = {
+        .enabled = true, .enable = {}, .disable = {"systemctl", "disable"}};
+    CHECK(verbs_of(forget_decision<Step>(facts)).back() == "rabbit@c: disable");
+}
