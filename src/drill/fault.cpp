@@ -145,6 +145,9 @@ public:
         case FaultKind::drain:
             tool({"rabbitmq-upgrade", "revive"}, m_never);
             break;
+        case FaultKind::kill:
+            warn_if_restarted();
+            break;
         case FaultKind::restart:
             if (m_restarting) { // its process may still be about to end
                 act(m_node, Act::stop, m_never);
@@ -182,6 +185,15 @@ private:
     void act(std::string const& node, Act act, base::Stop const& stop) const
     {
         in_time([&] { m_site.runner.act(node, act, m_site.clock.now() + k_act_time, stop); });
+    }
+
+    void warn_if_restarted() const
+    {
+        auto const now = in_time([&] { return m_site.runner.status(m_node, m_site.clock.now() + k_act_time, m_never); });
+        if (now.process == runner::ProcessState::running && now.supervision && now.supervision->restarts > 0) {
+            m_site.warn(fmt::format("{} started {} again before --hold was over, so it was down for less than that",
+                                    now.supervision->supervisor, m_node));
+        }
     }
 
     std::string tool(std::vector<std::string> const& argv, base::Stop const& stop) const

@@ -65,6 +65,7 @@ struct Site {
     base::Stop const& stop;
     /// Before the repair of a fault other than a partition restarts nodes; throws Error if it must not.
     std::function<void()> before_restart = [] {};
+    std::function<void(std::string const& warning)> warn = [](std::string const&) {};
 };
 /// Breaks and mends nodes with what their hosts have for that. A partition leaves them connected to each other.
 std::unique_ptr<Fault> make_group_fault(FaultKind kind, std::vector<std::string> const& nodes, Site const& site);

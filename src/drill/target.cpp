@@ -193,7 +193,8 @@ std::unique_ptr<Fault> Target::fault(FaultKind kind, NodeGroup const& nodes)
                                          .await = [this](auto const& some, auto patience) { await(some, patience); },
                                          .clock = m_session.clock,
                                          .stop = m_session.stop,
-                                         .before_restart = [this] { m_bystanders.admit_restart(); }});
+                                         .before_restart = [this] { m_bystanders.admit_restart(); },
+                                         .warn = [this](auto const& text) { m_session.console.warn(text); }});
     return std::make_unique<RestoringFault>(std::move(fault), m_bystanders);
 }
 
