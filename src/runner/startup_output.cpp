@@ -132,7 +132,10 @@ std::string read_startup_output(Runner& runner, std::string const& node, Places 
     }
     if (text.empty() && places.unit_has_journal) { // by this field, systemd's own lines are left out
         auto const unit = "_SYSTEMD_UNIT=" + places.unit + (places.unit.ends_with(".service") ? "" : ".service");
-        text = last_run_in(output_of({"journalctl", "-qa", "-o", "cat", "--since=-10min", "-n", "300", unit}));
+        // Without -r, some releases print the first lines since that time, and not the last.
+        auto lines = split_output(output_of({"journalctl", "-qar", "-o", "cat", "--since=-10min", "-n", "300", unit}));
+        std::ranges::reverse(lines);
+        text = last_run_in(fmt::format("{}", fmt::join(lines, "\n")));
     }
     return text;
 }
