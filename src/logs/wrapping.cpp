@@ -189,7 +189,7 @@ Wrapped unwrap(std::string_view line, unsigned allowed)
             found.layers |= layer;
         }
     }
-    found.text = without_notice(found.text);
+    found.text = without_colours(without_notice(found.text));
     return found;
 }
 

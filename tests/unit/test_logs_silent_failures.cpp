@@ -157,3 +157,11 @@ TEST_CASE("a container's log may lack earlier runs, and its remedies are for con
     CHECK_THAT(diagnosis.causes.front().evidence.back(), Contains("OOMKilled"));
     CHECK_THAT(diagnosis.causes.front().remedy, Contains("kubectl describe pod mq-0") && !Contains("journalctl"));
 }
+
+TEST_CASE("a message with colours is found in the journal")
+{
+    test::Logs logs;
+    logs.raw("a@h", "2026-01-31T12:00:01.000000+0000 h rabbitmq-server[174]: \033[38;5;214m" +
+                        test::log_line(1, "warning", "node rabbit@b down: net_tick_timeout"));
+    CHECK(logs.diagnose().timeline.at(0).kind == logs::Kind::node_down);
+}

@@ -1,0 +1,165 @@
+"""Under systemd: crash loops, logs and data in other places, hardened hosts, and the logins that rmqha makes."""
+from lab.datacenter import PASSWORD
+from lab.hosts import OPERATOR, power_off
+from lab.program import ANY
+from lab.wait import wait_until
+
+TYPO = "vm_memory_high_watermark.relativ"
+REFUSALS = f"""import pika, sys
+connection = pika.BlockingConnection(pika.URLParameters(f"amqp://ops:{PASSWORD}@{{sys.argv[1]}}"))
+connection.channel().queue_declare(sys.argv[2], durable=True)
+for _ in range(12):
+    try: connection.channel().queue_declare(sys.argv[2], durable=True, arguments={{"x-max-length": 1}})
+    except pika.exceptions.ChannelClosedByBroker: pass
+connection.close()
+"""
+
+
+def add_typo(server):
+    server.run(f"echo '{TYPO} = 0.5' >>/etc/rabbitmq/rabbitmq.conf")
+
+
+def remove_typo(server):
+    server.run(f"sed -i '/{TYPO} /d' /etc/rabbitmq/rabbitmq.conf")
+
+
+def causes_of(site, arguments="", exits=1):
+    return {(cause["code"], cause["nodes"][-1]): cause["summary"]
+            for cause in site.rmqha.json(f"failover diagnose {arguments}", exits=exits)["causes"]}
+
+
+def test_a_mistyped_setting_is_named_after_a_failed_boot(site, version):
+    servers = site.three_nodes(version)
+    site.declare("rabbit1", "jobs", "quorum")
+    site.publish("rabbit1", "jobs", 20)
+    for server in servers:
+        node = f"rabbit@{server.name}"
+        site.wait_until_spare(server.name)
+        add_typo(server)
+        assert f"setting {TYPO}" in site.rmqha(f"cluster rolling-restart --only {node} --yes --deadline 10m", exits=1).flat
+        assert f"setting {TYPO}" in site.rmqha(f"failover recover {node} --deadline 10m", exits=1).flat
+        causes = causes_of(site)
+        assert TYPO in causes["BOOT-FAILED", node] and ("NODE-DOWN", node) in causes
+        site.rmqha(f"monitor bundle {server.name}.tar.gz")
+        assert TYPO in causes_of(site, f"{server.name}.tar.gz")["BOOT-FAILED", node]
+
+        wait_until("a boot has just failed", lambda server=server: server.unit("SubState") == "auto-restart")
+        remove_typo(server)
+        site.rmqha(f"failover recover {node} --deadline 10m")
+    site.expect_messages("rabbit1", {"jobs": 20})
+
+
+def test_a_unit_that_has_given_up_is_started(site, version):
+    _, server, _ = site.three_nodes(version)
+    server.run("printf '%s\\n' [Unit] StartLimitIntervalSec=1h StartLimitBurst=1 [Service] RestartSec=0 "
+               ">/etc/systemd/system/rabbitmq-server.service.d/limit.conf; systemctl daemon-reload")
+    add_typo(server)
+    server.run("! systemctl restart rabbitmq-server")
+    wait_until("systemd gives up", lambda: server.unit("ActiveState") == "failed")
+    remove_typo(server)
+    site.rmqha("failover recover rabbit2 --deadline 10m")
+    assert server.unit("ActiveState") == "active"
+
+
+def test_no_incident_needs_running_nodes_and_their_logs(site, version):
+    servers = site.three_nodes(version)
+    since = "--since " + site.as_operator("date -u +%FT%T.%NZ").strip()
+    assert "no incident" in site.rmqha("failover diagnose", *since.split())
+
+    for server in servers:
+        site.operator.run(f'/usr/bin/python3 -c "$CODE" {server.name} of-{server.name}', CODE=REFUSALS)
+        wait_until("it is logged", lambda server=server: server.run(server.print_log).count("inequivalent arg") >= 12)
+    servers[0].run("(echo rotate 4; cat /etc/logrotate.d/rabbitmq-server) >/run/logrotate.conf")
+    for _ in range(2):  # the refusals are in a compressed file then
+        servers[0].run("logrotate -f /run/logrotate.conf; rabbitmqctl eval 'logger:notice(\"rotated\").'")
+        wait_until("it has a new log", lambda: "rotated" in servers[0].run(servers[0].print_log + " || :"))
+    servers[0].run("zgrep -q inequivalent /var/log/rabbitmq/rabbit@rabbit1.log.2.gz")
+    site.rmqha("monitor bundle logs.tar.gz")
+    for source in (since, "logs.tar.gz"):
+        refusals = site.rmqha.json(f"failover diagnose {source}", exits=1)["refusals"]
+        assert {node for one in refusals for node in one["nodes"]} == {f"rabbit@{server.name}" for server in servers}
+    for server in servers:
+        assert "inequivalent arg" in site.rmqha(f"queue why of-{server.name}", exits=ANY).flat
+
+    power_off(*servers)
+    for server in servers:
+        server.boot()
+    assert {node for code, node in causes_of(site, "--since 1s") if code == "NODE-DOWN"} == \
+        {f"rabbit@{server.name}" for server in servers}
+
+
+def test_a_node_is_asked_where_its_data_is(site, version):
+    first, survivor, third = site.three_nodes(version)
+    site.declare("rabbit2", "jobs", "quorum")
+    site.publish("rabbit2", "jobs", 20)
+    survivor.run("echo 'MNESIA_BASE=$(echo /srv)/rabbitmq/mnesia' >/etc/rabbitmq/rabbitmq-env.conf")
+    power_off(first, third)
+    site.rmqha("failover recover --lost rabbit1 rabbit3 --yes --deadline 20m")
+    survivor.run(f"ls -d {survivor.data}/rabbit@rabbit2.2*/msg_stores")  # the backup
+    site.expect_messages("rabbit2", {"jobs": 20})
+
+
+def test_one_login_for_each_host_that_ends_with_rmqha(site, version):
+    servers = site.three_nodes(version)
+
+    def logins_of(command, exits=0):
+        before = [server.logins() for server in servers]
+        site.rmqha(command, exits=exits)
+        return [server.logins() - count for server, count in zip(servers, before)]
+
+    def connections():
+        return site.operator.run("ss -Htn state established dport = 22")
+
+    servers[2].kill_broker()
+    assert logins_of("failover recover rabbit3 --deadline 10m") == [1, 1, 1]
+    assert logins_of("monitor bundle logs.tar.gz") == [1, 1, 1]
+    assert not connections()
+
+    servers[2].kill_broker()
+    recovery = site.rmqha.start("failover recover rabbit3")
+    assert recovery.prints("start rabbit@rabbit3") and connections()
+    site.operator.run("pkill -KILL -x rmqha")
+    wait_until("its connections have ended", lambda: not connections() and "rmqha-tunnel" not in site.operator.run("ls /tmp"))
+    servers[2].start_and_wait()
+
+    site.operator.write(".ssh/config", "ControlPath ~/.ssh/%C\n", OPERATOR)
+    site.as_operator("ssh -MNf -l admin rabbit1 >/dev/null 2>&1")
+    servers[0].run("rm /home/admin/.ssh/authorized_keys")  # as if that login had needed a second factor
+    servers[1].run("echo MaxSessions 1 >>/etc/ssh/sshd_config; systemctl restart ssh")
+    assert logins_of("failover diagnose", exits=1)[0] == 0
+    assert site.rmqha.json("failover diagnose", exits=1)["complete"]
+
+
+def test_a_hardened_host_runs_with_its_settings(site, version):
+    server = site.network.add_server("rabbit1", version)
+    site.operator.write("prod.toml", 'node = ["rabbit1"]\nrunner = {user = "admin", sudo = true}\n[cluster]\nname = "prod"\n'
+                        'plugins = ["rabbitmq_management"]\n[settings]\nheartbeat = 17\n', OPERATOR)
+    site.rmqha("cluster form prod.toml")
+    server.run("systemctl restart rabbitmq-server")
+    server.await_listener(15672)
+    assert server.run("rabbitmqctl eval 'application:get_env(rabbit, heartbeat).'").strip() == "{ok,17}"
+    site.rmqha("cluster status prod.toml")
+
+    for fault, reason in (("chmod 700 /etc/rabbitmq/conf.d", "RabbitMQ cannot read"),
+                          ("chmod 755 /etc/rabbitmq/conf.d; echo heartbeat = 5 >/etc/rabbitmq/conf.d/99.conf", "99.conf overrides")):
+        server.run(fault)
+        assert reason in site.rmqha("cluster form prod.toml", exits=1).flat
+        site.rmqha("cluster status prod.toml", exits=1)
+
+    server.run("echo 'admin ALL=(root) NOPASSWD: /usr/bin/systemctl' >/etc/sudoers.d/admin")
+    assert "sudo does not run env" in site.rmqha("--context prod failover diagnose", exits=77)
+    server.run("echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin")
+    site.rmqha("cluster dissolve prod.toml --yes")
+    assert server.unit("UnitFileState") == "disabled"
+
+
+def test_the_audit_asks_the_hosts_how_partitions_are_handled(site):
+    site.start_cluster("prod", ["rabbit1", "rabbit2"], "3.13", conf=["cluster_partition_handling = ignore"])
+    site.use_context(["rabbit1", "rabbit2"], "user=ops password_file=~/ops.password")
+    findings = site.rmqha.json("monitor audit", exits=ANY)["findings"]
+    assert [one["severity"] for one in findings if one["code"] == "AUDIT-PARTITION-IGNORE"] == ["CRITICAL"]
+
+
+def test_a_drill_says_that_systemd_was_sooner(site, newest):
+    site.three_nodes(newest)
+    assert "again before --hold was over" in site.rmqha("failover drill --fault kill --hold 30s --rate 20 --yes").flat
