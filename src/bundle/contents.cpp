@@ -139,7 +139,7 @@ void Contents::add_logs(std::shared_ptr<runner::Runner> const& runner, std::vect
                 add(path, std::move(tail.text));
             }
             if (tail.problem && !input.is_output) {
-                throw *tail.problem;
+                throw base::Error(*tail.problem);
             }
         });
     }

@@ -253,7 +253,7 @@ NodeConfig read_config_files(runner::Runner& runner, std::string const& node, ba
         if (auto const* const error = std::get_if<base::Error>(&texts[i]); error == nullptr) {
             add_config_file(config, files[i].path, std::get<std::string>(texts[i]));
         } else if (error->code() != base::ExitCode::data || files.size() == 1) {
-            throw *error;
+            throw base::Error(*error);
         }
     }
     return config;

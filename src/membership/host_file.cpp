@@ -22,7 +22,7 @@ std::optional<std::string> read_host_file(runner::Runner& runner, std::string co
     auto text = runner.read_all(node, {{path}}, deadline, stop).front();
     if (auto const* const error = std::get_if<base::Error>(&text)) {
         if (error->code() != base::ExitCode::data) { // else there is no such file
-            throw *error;
+            throw base::Error(*error);
         }
         return std::nullopt;
     }

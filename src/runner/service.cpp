@@ -127,7 +127,7 @@ private:
             if (error->code() == ExitCode::unavailable) { // there is no systemctl
                 return std::nullopt;
             }
-            throw *error;
+            throw base::Error(*error);
         }
         auto const& finished = std::get<base::Finished>(result);
         if (finished.errors.find("not been booted with systemd") != std::string::npos) {

@@ -113,7 +113,8 @@ def data_moved_aside(scene, victim):
 
 def truncated_files(scene, victim):
     cut_power(victim)
-    victim.run(f"find {victim.data}/rabbit@$(hostname) -name '*.wal' -o -name meta.dets -o -name schema.DAT | xargs truncate -s 3")
+    victim.run(f"find {victim.data}/rabbit@$(hostname) -name '*.wal' -o -name meta.dets -o -name schema.DAT "
+               "| xargs truncate -s 3")
 
 
 def last_one_gone(scene, victim):
