@@ -118,7 +118,7 @@ private:
         m_node.cookie = text_of(texts[1]);
         m_node.cookie.erase(m_node.cookie.find_last_not_of("\r\n") + 1); // an editor's, or echo's: Erlang ignores it
         m_node.lacks_cookie = is_missing(texts[1]);
-        if (m_node.lacks_cookie) {
+        if (m_node.lacks_cookie && m_node.process == ProcessState::stopped) {
             m_node.owner = owner_of_home(m_runner, m_node, m_deadline, m_stop);
         }
         std::istringstream given_up(text_of(texts[2]));

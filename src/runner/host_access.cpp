@@ -149,9 +149,10 @@ std::unique_ptr<Stream> HostAccess::read(std::string const& node, std::string co
         settle(finished, node, destination, program);
         require_read(finished, node, path);
     };
-    return std::make_unique<ChainedStream>([this, node, command, check](base::TimePoint deadline, base::Stop const& stop) {
-        return std::deque<ChainedStream::Part>{{command_of(node, sudo(command), deadline, stop), check}};
-    });
+    return std::make_unique<ChainedStream>(
+        [this, node, command, check](base::TimePoint deadline, base::Stop const& stop) {
+            return std::deque<ChainedStream::Part>{{command_of(node, sudo(command), deadline, stop), check}};
+        });
 }
 
 std::string HostAccess::typed(std::string const& node, Words const& argv) const

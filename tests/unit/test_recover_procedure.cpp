@@ -104,7 +104,7 @@ public:
         auto lines = runner.done();
         std::erase_if(lines, [](std::string const& line) {
             return line.ends_with(k_status) || line.ends_with(": date +%s") ||
-                   line.find(": test -d ") != std::string::npos || line.find(": stat -c ") != std::string::npos ||
+                   line.find(": test -d ") != std::string::npos || line.find(": stat -") != std::string::npos ||
                    line.find(": find ") != std::string::npos || line.find(": grep ") != std::string::npos ||
                    line.find("value_global, [internal_cluster_id]") != std::string::npos;
         });

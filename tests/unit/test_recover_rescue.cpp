@@ -89,8 +89,9 @@ TEST_CASE("nothing is forced before the question and the copy, and the result is
     auto facts = lone_survivor();
     auto const first = rescue_does<recover::Step>(facts);
     CHECK_THAT(first.loss, Contains("in 2 queues") && Contains("1 queue with no other replica"));
-    CHECK(programs_of(first) == "rabbit@a cp, rabbit@a dd");
-    CHECK(programs_of(rescue_does<recover::Step>(facts, {.lost = {k_b, k_c}, .backup = false})) == "rabbit@a dd");
+    CHECK(programs_of(first) == "rabbit@a cp, rabbit@a dd, rabbit@a chmod");
+    CHECK(programs_of(rescue_does<recover::Step>(facts, {.lost = {k_b, k_c}, .backup = false})) ==
+          "rabbit@a dd, rabbit@a chmod");
 
     recover::Tried tried;
     for (auto const* const code :
@@ -148,7 +149,7 @@ TEST_CASE("the data of a lost node is moved aside where its host can be reached"
     auto facts = lone_survivor();
     facts.node(k_c).unreached.clear();
     facts.node(k_c).has_data = true;
-    CHECK(programs_of(rescue_does<recover::Step>(facts)) == "rabbit@a cp, rabbit@a dd, rabbit@c mv");
+    CHECK(programs_of(rescue_does<recover::Step>(facts)) == "rabbit@a cp, rabbit@a dd, rabbit@a chmod, rabbit@c mv");
 }
 
 TEST_CASE("no node is given up that runs, and no member is overlooked", "[recover]")
@@ -237,7 +238,7 @@ TEST_CASE("a survivor that waits for the lost nodes is made to boot, after a que
     auto const step = rescue_does<recover::Step>(facts);
     CHECK(step.code == "force-boot");
     CHECK_FALSE(step.loss.empty());
-    CHECK(programs_of(step) == "rabbit@a cp, rabbit@a dd, rabbit@a rabbitmqctl");
+    CHECK(programs_of(step) == "rabbit@a cp, rabbit@a dd, rabbit@a chmod, rabbit@a rabbitmqctl");
 }
 
 TEST_CASE("a copy is made only if it fits, and files may vanish meanwhile", "[recover]")
