@@ -303,7 +303,7 @@ cluster of two nodes serves no clients while either is down.
 For each node, the command
 
 . sets the cluster's Erlang cookie, which is generated for this cluster alone and never shown,
-. writes _/etc/rabbitmq/conf.d/90-rmqha.conf_ with the settings and the list of nodes; with this list, a node that has
+. writes _/etc/rabbitmq/conf.d/90-rmqha.conf_ (or that file where *RABBITMQ\_CONFIG\_FILES* points) with the settings and the list of nodes; with this list, a node that has
   lost its disk can find its cluster again (your own rabbitmq.conf is not changed),
 . enables the plugins, and the systemd unit, so that the node starts when its host boots,
 . joins the node to the first node, or to the cluster that some of the nodes already form, with the same checks as
@@ -317,6 +317,9 @@ Without *--discard-data*, a running node that would lose data is refused before 
 restarted, nor is a first node with data that others are to join. After *rmqha failover recover --lost*, the survivor is the first
 node wherever the file names it. Such nodes keep their Erlang cookie, and new settings take effect at their next start, for example by *rolling-restart*. The first node can take two
 minutes to start, because it looks for peers that do not have the cookie yet.
+
+At the end, each node is asked which settings it reads. If it cannot read that file, or another one overrides a setting, the
+command says so and exits with 1.
 
 If the file names the nodes, the command finally adds a context with the cluster's name to your configuration file. If
 that context exists and shares a node with the file, only its nodes are updated.
@@ -346,7 +349,7 @@ _FILE_
 
 Dissolves a cluster and deletes all its data: queues, messages, users and everything else. It lists them and asks
 first. The nodes leave one at a time, the first node last, so that a working cluster remains if you interrupt the
-command. Each node is then stopped, and its data, its Erlang cookie and the settings written by *form* are removed. If
+command. Each node is then stopped, its systemd unit is disabled, and its data, its Erlang cookie and the settings written by *form* are removed. If
 you start it again, it is a new node. Copies that *rmqha failover recover* has left next to a data directory are kept, and may hold
 messages. Their names end in a timestamp; delete them yourself.
 
@@ -473,7 +476,8 @@ _NODE_
 
 Removes a node from its cluster, and deletes its data; asks first. The node's quorum queue and stream members are
 removed first, while they can still vote. Then the node leaves the cluster and is reset. RabbitMQ stays stopped there,
-and the settings written by *form* are removed, because they would make the node rejoin at its next start.
+and the settings written by *form* are removed, because they would make the node rejoin at its next start. Its systemd unit is
+disabled; *form* enables it again, and *join* says how to.
 
 You can also remove a node that is down, or whose host no longer exists; such a node must not be started again with
 its old data. If queues still list a node that was removed or reset earlier, this command removes it from their

@@ -360,7 +360,7 @@ not passed.
 *--fault* _all|kill|pause|stop-app|restart|partition|close-connections|memory-alarm|drain_
 	@help. _all_ uses every fault. Faults are injected on the node's host: see *NODE HOSTS* in *rmqha*(1). Unless the
 	cluster was created by *rmqha cluster up*, the drill asks first, and shows the node and the effect on its clients.
-	systemd may restart a killed node before the drill does. A pause lasts at most 30 seconds unless *--hold* is
+	systemd may restart a killed node before the drill does, which gets a warning. A pause lasts at most 30 seconds unless *--hold* is
 	longer, because peers consider a node down once it has been silent for a minute.
 
 *--exec* _COMMAND_
@@ -576,7 +576,8 @@ boot. With Khepri, empty nodes can join
 only a cluster that has a majority without them; if the majority has lost its data, use *--lost* first. If that majority
 needs a member that is down, bring it back first, or name it in *--lost* together with the empty nodes.
 
-A container that is restarted again and again counts as a node that failed to boot. A sound pod can fail its first
+A service or container that is restarted again and again counts as a node that failed to boot. Under systemd, rmqha
+judges by the next boot, since the cause may have been mended just now. A sound pod can fail its first
 boots, for example while its name does not resolve yet, so *recover* waits for up to four restarts, depending on the
 error. With Docker, steps work on the files of a stopped container through a temporary one. Kubernetes cannot keep a
 pod stopped: instead of *replace*, *recover* has the cluster *forget* the node and says which volume claim to delete.

@@ -814,7 +814,7 @@ Rules:
 
 *AUDIT-PARTITION-IGNORE*
 	Critical: cluster_partition_handling is _ignore_, with several nodes and without Khepri; needs
-	*--environment*.
+	*--environment*, or a context that says how to reach the nodes' hosts.
 
 *AUDIT-VERSION-EOL*
 	Community support for the version of a node has ended; UNKNOWN for versions newer than this rmqha.
