@@ -17,10 +17,11 @@ namespace {
 using Path = std::filesystem::path;
 
 constexpr auto* k_settings_name = "90-rmqha.conf";
-constexpr auto* k_ask_for_places = R"erl(C = rabbit_prelaunch:get_context(),
-[io:format("~nplace ~s ~ts~n", [K, V]) || {K, V} <- [{data, maps:get(data_dir, C, maps:get(mnesia_dir, C, ""))},
-{config, maps:get(main_config_file, C)}, {more, maps:get(additional_config_files, C, "")}]
-++ [{log, L} || L <- rabbit:log_locations()], is_list(V)], ok.)erl";
+constexpr auto* k_ask_for_places =
+    R"erl(C = rabbit_prelaunch:get_context(), [io:format("~nplace ~s ~ts~n", [K, V]) || {K, V} <- )erl"
+    R"erl([{data, maps:get(data_dir, C, maps:get(mnesia_dir, C, ""))}, {config, maps:get(main_config_file, C)}, )erl"
+    R"erl({more, maps:get(additional_config_files, C, "")}] ++ [{log, L} || L <- rabbit:log_locations()], )erl"
+    R"erl(is_list(V)], ok.)erl";
 
 std::vector<std::string> lines_printed(base::RunResult const& result)
 {
