@@ -11,10 +11,12 @@
 namespace rmqha::membership {
 namespace {
 
+constexpr auto* k_tls_settings = "/etc/rabbitmq/conf.d/30-tls.conf";
+
 class Installing final : public MemberWork {
 public:
     Installing(std::vector<HostFile> const& files, procedure::World const& world)
-        : MemberWork(world), m_differing(differing(files))
+        : MemberWork(world), m_differing(differing(placed(files)))
     {
     }
 
@@ -51,6 +53,19 @@ public:
     }
 
 private:
+    /// A node may read its further settings from another directory.
+    std::vector<HostFile> placed(std::vector<HostFile> files) const
+    {
+        for (auto& file : files) {
+            if (file.path == k_tls_settings) {
+                std::filesystem::path settings =
+                    m_world.runner.places(file.node, m_lookout.look_until(), m_world.stop).settings;
+                file.path = settings.empty() ? file.path : settings.replace_filename("30-tls.conf").string();
+            }
+        }
+        return files;
+    }
+
     bool differs(HostFile const& file) const
     {
         return read_host_file(m_world.runner, file.node, file.path, m_lookout.look_until(), m_world.stop) != file.text;
@@ -77,7 +92,7 @@ std::vector<HostFile> tls_files_for(std::filesystem::path const& directory, std:
     for (auto const& [source, path] : {std::pair(directory / "ca.pem", "/etc/rabbitmq/tls/ca.pem"),
                                        {directory / host / "key.pem", "/etc/rabbitmq/tls/key.pem"},
                                        {directory / host / "cert.pem", "/etc/rabbitmq/tls/cert.pem"},
-                                       {directory / "tls.conf", "/etc/rabbitmq/conf.d/30-tls.conf"}}) {
+                                       {directory / "tls.conf", k_tls_settings}}) {
         auto const text = base::read_file(source);
         if (!text) {
             throw base::Error(base::ExitCode::config, fmt::format("cannot read {}: no such file", source.string()),
