@@ -218,7 +218,8 @@ refuses to replace files that were changed.
 
 *init systemd* _HOST..._
 	For hosts with the package rabbitmq-server: the script _install_ turns each host into the node rabbit@_HOST_. Give it
-	_HOST_ as an argument where that is not the host's own name. Either all names have a domain, or none.
+	_HOST_ as an argument where that is not the host's own name. Either all names have a domain, or none. The script refuses a host
+	whose RabbitMQ is older than *--release*.
 
 *init haproxy* _HOST..._
 	HAProxy in front of the nodes, with the agent checks of *rmqha monitor serve*.
