@@ -148,8 +148,7 @@ std::optional<Step> plugins_step(FormFacts const& facts, Blueprint const& cluste
     if (missing.empty()) {
         return std::nullopt;
     }
-    // Packages run this tool as root, and it writes the list of plugins anew.
-    Words argv{"sh", "-c", R"(umask 022; exec "$@")", "sh", "rabbitmq-plugins", "-n", node.name, "enable"};
+    Words argv{"rabbitmq-plugins", "enable"};
     argv.insert(argv.end(), missing.begin(), missing.end());
     return Step{.code = "plugins",
                 .node = node.name,

@@ -19,6 +19,16 @@ using base::ExitCode;
 
 namespace {
 
+/// Packages run rabbitmq-plugins as root, and it writes the list of plugins anew, which the broker must be able to read.
+std::vector<std::string> on_host(std::string const& node, std::vector<std::string> const& argv)
+{
+    auto words = asking(node, argv);
+    if (argv.at(0) == "rabbitmq-plugins") {
+        words.insert(words.begin(), {"sh", "-c", R"(umask 022; exec "$@")", "sh"});
+    }
+    return words;
+}
+
 class HostRunner final : public Runner {
 public:
     HostRunner(config::Settings const& settings, OwnCommands const& own, std::shared_ptr<tunnel::SshMasters> masters)
@@ -32,7 +42,7 @@ public:
     base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) override
     {
         auto meant = job;
-        meant.argv = asking(node, job.argv);
+        meant.argv = on_host(node, job.argv);
         return m_access.run(node, meant, stop);
     }
 
@@ -81,7 +91,7 @@ public:
 
     std::string describe(std::string const& node, std::vector<std::string> const& argv) const override
     {
-        return m_access.typed(node, asking(node, argv));
+        return m_access.typed(node, on_host(node, argv));
     }
 
     std::string describe(std::string const& node, Act act) const override { return m_service->describe(node, act); }
