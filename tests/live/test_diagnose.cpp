@@ -63,7 +63,7 @@ TEST_CASE("the logs of a cluster tell of a node that is killed, and then that it
     CHECK_FALSE(has_cause(told, "NODE-SILENT", node));
     CHECK_FALSE(has_cause(told, "NODE-STOPPED", node));
     CHECK_FALSE(has_cause(told, "NETWORK-PARTITION", node));
-    CHECK(told.at("logs").size() == 6); // and what each wrote before it had a log
+    CHECK(told.at("logs").size() == 3); // a node's output only adds to its log
     // Later on nothing of it is told.
     CHECK(test::wait_until(3min, [&] { return diagnose(cluster.name(), now()).at("causes").empty(); }));
 }
