@@ -140,9 +140,8 @@ def test_a_hardened_host_runs_with_its_settings(site, version):
     assert server.run("rabbitmqctl eval 'application:get_env(rabbit, heartbeat).'").strip() == "{ok,17}"
     site.rmqha("cluster status prod.toml")
 
-    for fault, reason in (("chmod 700 /etc/rabbitmq/conf.d", "RabbitMQ cannot read"),
-                          ("chmod 755 /etc/rabbitmq/conf.d; echo heartbeat = 5 >/etc/rabbitmq/conf.d/99.conf", "99.conf overrides")):
-        server.run(fault)
+    for fault, reason in (("chmod 700 .", "cannot read"), ("chmod 755 .; echo heartbeat = 5 >99.conf", "99.conf overrides")):
+        server.run("cd /etc/rabbitmq/conf.d; " + fault)
         assert reason in site.rmqha("cluster form prod.toml", exits=1).flat
         site.rmqha("cluster status prod.toml", exits=1)
 
