@@ -31,9 +31,8 @@ public:
         procedure::Step step{.code = "install", .node = node, .reason = "TLS files differ", .loss = {}, .commands = {}};
         for (auto const& file : m_differing) {
             if (file.node == node) {
-                std::ranges::copy(
-                    write_commands(file, m_world.runner.places(node, m_lookout.look_until(), m_world.stop).cookie),
-                    std::back_inserter(step.commands));
+                std::ranges::copy(write_commands(file, m_world.runner.cookie_file(node)),
+                                  std::back_inserter(step.commands));
             }
         }
         return step;
