@@ -11,7 +11,7 @@ namespace rmqha::membership {
 /// Asks the hosts for all that FormFacts have; each question costs a second of processor time. Throws Error when
 /// something is not known, and Interrupted.
 FormFacts look_for_form(Blueprint const& cluster, recover::Lookout& lookout, procedure::World const& world);
-/// Asks the nodes that serve whether they were started after their settings were written.
+/// Asks the running nodes which settings they use, and whether they were started after those were written.
 void add_running_settings(FormFacts& facts, procedure::World const& world);
 
 /// Makes the nodes one cluster, as the blueprint has it. Throws as procedure::run() does; Interrupted between two
