@@ -478,7 +478,7 @@ _NODE_
 Removes a node from its cluster, and deletes its data; asks first. The node's quorum queue and stream members are
 removed first, while they can still vote. Then the node leaves the cluster and is reset. RabbitMQ stays stopped there,
 and the settings written by *form* are removed, because they would make the node rejoin at its next start. Its systemd unit is
-disabled; *form* enables it again, and *join* says how to.
+disabled; *form* enables it again, and *join* prints the command that does.
 
 You can also remove a node that is down, or whose host no longer exists; such a node must not be started again with
 its old data. If queues still list a node that was removed or reset earlier, this command removes it from their

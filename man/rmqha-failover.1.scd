@@ -360,7 +360,7 @@ not passed.
 *--fault* _all|kill|pause|stop-app|restart|partition|close-connections|memory-alarm|drain_
 	@help. _all_ uses every fault. Faults are injected on the node's host: see *NODE HOSTS* in *rmqha*(1). Unless the
 	cluster was created by *rmqha cluster up*, the drill asks first, and shows the node and the effect on its clients.
-	systemd may restart a killed node before the drill does, which gets a warning. A pause lasts at most 30 seconds unless *--hold* is
+	The drill warns if systemd restarts a killed node first. A pause lasts at most 30 seconds unless *--hold* is
 	longer, because peers consider a node down once it has been silent for a minute.
 
 *--exec* _COMMAND_
@@ -716,7 +716,7 @@ The clocks of the nodes should agree.
 
 Without a _LOG_, the logs of the context's nodes are read on their hosts (see *NODE HOSTS* in *rmqha*(1)): each
 node's log file with the rotated ones of the last day, or the journal if it logs there, and what its failed starts have
-printed. rmqha also looks at the state that each node is in now, unless *--until* is in the past.
+printed. rmqha also checks the current state of each node, unless *--until* is in the past.
 
 "No incident" means that all logs were read and cover the time, and that all nodes are running. If any of that could not be
 seen, the summary begins with "not known", and the exit code is 3.

@@ -968,8 +968,8 @@ Secrets, as *rmqha*(1) defines them, are replaced by three asterisks, and so is 
 is read. But logs can quote messages, and all files name hosts, users and queues, so check the bundle before you share it.
 
 *--log-size* _SIZE_
-	@help. Rotated logs fill what the current one leaves; README.txt says which time each log covers. The output of a node's
-	starts, and what systemd says of them, come beside it.
+	@help. If the current log is smaller, rotated logs are added up to that size; README.txt shows the period that each log
+	covers. Each node's startup output and systemd's messages about it are included in addition.
 
 ## record
 

@@ -916,7 +916,7 @@ RabbitMQ's tools must run as root or as RabbitMQ's own user. Log in as one of th
 which runs everything on the host with _sudo -n_. In effect, that needs root: a narrower rule in sudoers would still allow
 programs that can do anything. These are the programs:
 
-- to look at a node and read its logs: RabbitMQ's tools, _systemctl_, _journalctl_, _env_ (for _tail_, _cat_, _du_, _df_ and _cp_), _cat_,
+- to check a node and read its logs: RabbitMQ's tools, _systemctl_, _journalctl_, _env_ (for _tail_, _cat_, _du_, _df_ and _cp_), _cat_,
   _date_, _find_, _grep_, _hostname_, _pgrep_, _ps_, _stat_ and _test_,
 - to change it, also _chmod_, _chown_, _cp_, _dd_, _install_, _mkdir_, _mv_, _pkill_, _rm_ and _sh_.
 
