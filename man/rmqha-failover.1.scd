@@ -570,6 +570,7 @@ All steps are recorded in the history. If a recovery was interrupted, or its *--
 run the same command again within an hour to continue. If the same user runs several recoveries on the same host, only
 one of them works on a given node at a time.
 
+*recover* does not start a member whose data directory it cannot find or read, since that may be empty.
 Never start an empty node by hand while the cluster counts it as a member. On RabbitMQ 4.2.0 to 4.2.6, its first boot can
 make the other nodes erase their classic queues; so can that of 4.0 or 4.1, if new nodes enable Khepri at their first
 boot. With Khepri, empty nodes can join

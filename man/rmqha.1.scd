@@ -922,7 +922,7 @@ programs that can do anything. These are the programs:
 
 When root calls a tool of Debian's package, its arguments pass through a shell. So if a name contains a dollar sign, a
 backtick, a backslash or a character outside ASCII, rmqha runs the tool as the user rabbitmq, by _sh_ and _runuser_;
-sudo must allow _sh_ for that. Printed remedies for such names begin with _sudo -u rabbitmq_. Leave that out in a
+sudo must allow _sh_ for that, and for running _rabbitmq-env.conf_ (see below). Printed remedies for such names begin with _sudo -u rabbitmq_. Leave that out in a
 container of the official image.
 
 Nodes are started and stopped by systemd. If something else starts them, give the command:
@@ -939,8 +939,8 @@ A process that systemd has not started is found through RabbitMQ's pid file. Whi
 there is no such file, and rmqha looks for a broker whose home is *--runner-home*.
 
 A running node is asked where its data, log and settings are. For a stopped one, rmqha reads its unit,
-_rabbitmq-env.conf_ and _rabbitmq.conf_. It does not run _rabbitmq-env.conf_: if a command, a condition or another script
-sets the data directory there, that is not known while the node is stopped. The Erlang cookie is in *--runner-home*, and
+_rabbitmq-env.conf_ and _rabbitmq.conf_. If a command, a condition or another script sets a path in _rabbitmq-env.conf_,
+rmqha runs that file as RabbitMQ's user, as RabbitMQ's tools do; never as root. The Erlang cookie is in *--runner-home*, and
 so is the data unless something else is configured.
 
 Nodes in containers are reached with *--runner-kind* _docker_ or _kubectl_, which run these tools on this host. By

@@ -123,7 +123,9 @@ private:
         }
         std::istringstream given_up(text_of(texts[2]));
         m_node.gave_up.assign(std::istream_iterator<std::string>(given_up), {});
-        if (auto const* const error = std::get_if<base::Error>(&texts[3]); error == nullptr) {
+        if (!places.doubt.empty()) { // an old directory may be at the usual place
+            m_node.no_database = places.doubt;
+        } else if (auto const* const error = std::get_if<base::Error>(&texts[3]); error == nullptr) {
             read_mnesia(text_of(texts[3]), text_of(texts[4]), text_of(texts[5]));
         } else if (!is_missing(texts[3])) {
             m_node.no_database = error->what();
@@ -175,11 +177,8 @@ private:
         };
         auto const& data = m_node.places.data;
         try {
-            m_node.has_data = offline({"test", "-d", data}).status == 0 &&
+            m_node.has_data = m_node.places.doubt.empty() && offline({"test", "-d", data}).status == 0 &&
                               offline({"find", data + "/.", "-maxdepth", "0", "-empty"}).output.empty();
-            if (!m_node.has_data && m_node.no_database.empty()) {
-                m_node.no_database = m_node.places.doubt;
-            }
         } catch (base::Error const& error) {
             if (m_node.places.platform != runner::Platform::kubernetes) { // there, look_around() goes by its claim
                 m_node.no_database = error.what();

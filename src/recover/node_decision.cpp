@@ -359,6 +359,14 @@ Decision step_for_node(Facts const& facts, std::string const& name, Tried const&
     if (auto const stuck = stuck_at_host_fault(node)) {
         return *stuck;
     }
+    if (is_on_host(node) && state.data == Data::unknown && state.membership == Membership::counted &&
+        !tried.started.contains(name)) {
+        return Stuck{name,
+                     "not running, and may have lost its data: " + node.no_database,
+                     "An empty node can damage its peers' queues. Let rmqha read its files, for example with "
+                     "--runner-sudo, and try again.\nIf you know that its data is there, start it yourself first:",
+                     {{name, Act::start}}};
+    }
     if (auto const why = why_replace(facts, node, tried); !why.empty()) {
         return step_to_replace(facts, node, tried, why);
     }

@@ -1,5 +1,9 @@
 #include "runner/environment.hpp"
 
+#include "base/shell.hpp"
+
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <regex>
 #include <sstream>
@@ -78,6 +82,19 @@ std::optional<std::string> Environment::value_of(std::string const& name) const
         }
     }
     return m_includes ? std::nullopt : std::optional(std::string());
+}
+
+std::string Environment::script_to_run(std::string const& file, std::vector<std::string> const& names) const
+{
+    std::string script;
+    for (auto const& [name, value] : m_values) {
+        script += value ? fmt::format("export {}={}\n", name, base::shell_word(*value)) : "";
+    }
+    script += fmt::format("set -u\n. {} </dev/null >/dev/null\n", base::shell_word(file));
+    for (auto const& name : names) {
+        script += fmt::format(R"(printf '"%s=%s"\n' {0} "${{RABBITMQ_{0}:-${{{0}:-}}}}"; )", name);
+    }
+    return script + "exit\n";
 }
 
 } // namespace rmqha::runner

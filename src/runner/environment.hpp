@@ -3,11 +3,12 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace rmqha::runner {
 
 /// The variables with which a node starts: those of its unit, then those of rabbitmq-env.conf. That is a shell script,
-/// which is read and never run: RabbitMQ's user can often write to it. Pure.
+/// of which plain assignments are understood. Pure.
 class Environment {
 public:
     /// "A=1 \"B=2 3\"", as `systemctl show` prints them.
@@ -16,6 +17,10 @@ public:
 
     /// Of RABBITMQ_NAME, or else NAME; empty if neither is set. Nothing: only running the script would tell.
     std::optional<std::string> value_of(std::string const& name) const;
+
+    /// A script that runs `file` with these variables, and prints assignments of `names`. It fails if `file` uses a
+    /// variable that is not set: RabbitMQ may set that one.
+    std::string script_to_run(std::string const& file, std::vector<std::string> const& names) const;
 
 private:
     std::optional<std::string> expanded(std::string_view text) const;

@@ -1,7 +1,6 @@
 #include "runner/host_places.hpp"
 
 #include "base/shell.hpp"
-#include "runner/environment.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
 
@@ -151,7 +150,11 @@ Places HostPlaces::read_configuration(std::string const& node, base::TimePoint d
     std::ranges::transform(files, std::back_inserter(reads),
                            [](auto const& file) { return in_english(tail_of(file, UINT64_MAX)); });
     auto const texts = m_access.run_all(node, reads, deadline, stop);
+    std::vector<std::string> const names{"MNESIA_DIR",   "MNESIA_BASE", "PID_FILE", "CONFIG_FILE",
+                                         "CONFIG_FILES", "LOG_BASE",    "LOGS"};
+    std::string script;
     for (std::size_t i = 0; i < files.size(); ++i) {
+        script = environment.script_to_run(files[i], names);
         auto const text = text_read(texts[i], node, files[i]);
         if (auto const* const error = std::get_if<base::Error>(&text); error == nullptr) {
             environment.add_script(std::get<std::string>(text));
@@ -159,11 +162,14 @@ Places HostPlaces::read_configuration(std::string const& node, base::TimePoint d
             places.doubt = error->what();
         }
     }
+    if (std::ranges::any_of(names, [&](auto const& name) { return !environment.value_of(name); })) {
+        environment = run_script(node, script, deadline, stop).value_or(environment);
+    }
 
     auto const variable = [&](char const* name, std::string const& otherwise) {
         auto const value = environment.value_of(name);
         if (!value && std::string_view(name).starts_with("MNESIA")) {
-            places.doubt = fmt::format("{}: only running {} would tell where its data is", node, files.back());
+            places.doubt = fmt::format("cannot tell from {} where its data is", files.back());
         }
         return value.value_or("").empty() ? otherwise : *value;
     };
@@ -192,6 +198,25 @@ Places HostPlaces::read_configuration(std::string const& node, base::TimePoint d
     std::erase(places.outputs, "");
     set_log(node, places, log_file_by(settings, variable("LOGS", ""), directory, node));
     return places;
+}
+
+/// As the owner of the home, as RabbitMQ's tools do at each call. Never as root: that owner can often write to the
+/// file.
+std::optional<Environment> HostPlaces::run_script(std::string const& node, std::string const& script,
+                                                  base::TimePoint deadline, base::Stop const& stop) const
+{
+    constexpr auto* k_as_owner = R"sh(cd "$1" && u=$(stat -c %U .) && [ "$u" != root ] && )sh"
+                                 R"sh(if [ "$(id -un)" = "$u" ]; then sh; else runuser -u "$u" sh; fi)sh";
+    try {
+        auto const printed = m_access.run_well(
+            node, {.argv = {"sh", "-c", k_as_owner, "sh", m_settings.home}, .input = script, .deadline = deadline},
+            stop);
+        Environment environment;
+        environment.add_assignments(printed);
+        return printed.empty() ? std::nullopt : std::optional(environment); // the file may end with "exit"
+    } catch (base::Error const&) {
+        return std::nullopt;
+    }
 }
 
 bool HostPlaces::has_them_open(std::string const& node, Places const& places, std::string const& pid,

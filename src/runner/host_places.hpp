@@ -1,5 +1,6 @@
 #pragma once
 
+#include "runner/environment.hpp"
 #include "runner/host_access.hpp"
 
 #include <functional>
@@ -33,6 +34,8 @@ public:
 private:
     Places defaults(std::string const& node) const;
     Places read_configuration(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const;
+    std::optional<Environment> run_script(std::string const& node, std::string const& script, base::TimePoint deadline,
+                                          base::Stop const& stop) const;
     bool has_them_open(std::string const& node, Places const& places, std::string const& pid, base::TimePoint deadline,
                        base::Stop const& stop) const;
     void ask_node(std::string const& node, Places& places, base::TimePoint deadline, base::Stop const& stop) const;

@@ -567,6 +567,14 @@ TEST_CASE("a node that is starting has not lost its database", "[recover]")
     }
 }
 
+TEST_CASE("a member that may have lost its data is not started beside its peers", "[recover]")
+{
+    auto facts = well_cluster();
+    wipe(facts, k_c);
+    facts.node(k_c).no_database = "permission denied";
+    CHECK(decided<Stuck>(facts, {.node = k_c}).reason == "not running, and may have lost its data: permission denied");
+}
+
 TEST_CASE("a node whose files cannot be read may have stopped last", "[recover]")
 {
     auto facts = dead_cluster({k_a, k_b, k_c});

@@ -1,4 +1,5 @@
 #include "base/file.hpp"
+#include "base/process.hpp"
 #include "base/stop.hpp"
 #include "runner/environment.hpp"
 #include "runner/make.hpp"
@@ -53,6 +54,22 @@ TEST_CASE("rabbitmq-env.conf is read as a shell would, or not at all", "[runner]
         CAPTURE(script);
         CHECK_FALSE(data_by(script));
     }
+}
+
+TEST_CASE("what only a shell can tell of rabbitmq-env.conf is printed by a script", "[runner]")
+{
+    test::TemporaryFolder const folder;
+    auto const data_after = [&](std::string const& text) {
+        base::write_file(folder / "env.conf", text);
+        runner::Environment unit;
+        unit.add_assignments(R"("B=/b c")");
+        auto const finished =
+            base::run({.argv = {"sh"}, .input = unit.script_to_run(folder / "env.conf", {"MNESIA_BASE"})},
+                      base::k_never, base::Stop());
+        return finished.status == 0 ? finished.output : "failed";
+    };
+    CHECK(data_after("echo noise; cat; MNESIA_BASE=$B/$(echo d)") == "\"MNESIA_BASE=/b c/d\"\n");
+    CHECK(data_after("MNESIA_BASE=$UNSET/d") == "failed");
 }
 
 TEST_CASE("a stopped node's places follow from its unit and its files", "[runner]")

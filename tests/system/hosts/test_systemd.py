@@ -92,7 +92,14 @@ def test_a_node_is_asked_where_its_data_is(site, version):
     first, survivor, third = site.three_nodes(version)
     site.declare("rabbit2", "jobs", "quorum")
     site.publish("rabbit2", "jobs", 20)
-    survivor.run("echo 'MNESIA_BASE=$(echo /srv)/rabbitmq/mnesia' >/etc/rabbitmq/rabbitmq-env.conf")
+    site.wait_until_spare("rabbit2")
+    survivor.kill_broker()
+    survivor.run("echo 'MNESIA_BASE=$ELSEWHERE/mnesia' >/etc/rabbitmq/rabbitmq-env.conf; "
+                 "mkdir -p /var/lib/rabbitmq/mnesia/rabbit@rabbit2/msg_stores")  # left from before the move
+    assert "where its data is" in site.rmqha("failover recover rabbit2", exits=1).flat
+    assert not survivor.runs_broker()
+    survivor.run("echo 'MNESIA_BASE=/srv/$(id -un)/mnesia' >/etc/rabbitmq/rabbitmq-env.conf")
+    site.rmqha("failover recover rabbit2 --deadline 10m")
     power_off(first, third)
     site.rmqha("failover recover --lost rabbit1 rabbit3 --yes --deadline 20m")
     survivor.run(f"ls -d {survivor.data}/rabbit@rabbit2.2*/msg_stores")  # the backup
