@@ -221,15 +221,20 @@ void Transfer::finish(CURLcode code, Certificates& certificates)
 
 class CurlTransport final : public Transport {
 public:
-    CurlTransport() { curl_multi_setopt(m_multi.get(), CURLMOPT_MAXCONNECTS, 64L); }
-
     std::vector<Result> perform(std::vector<Request> const& requests, base::TimePoint deadline,
                                 base::Stop const& stop) override;
+    void disconnect() override { m_multi = make_multi(); }
 
 private:
+    static Multi make_multi()
+    {
+        Multi multi{curl_multi_init()};
+        curl_multi_setopt(multi.get(), CURLMOPT_MAXCONNECTS, 64L);
+        return multi;
+    }
     void collect_finished();
 
-    Multi m_multi{curl_multi_init()};
+    Multi m_multi = make_multi();
     Certificates m_certificates;
 };
 

@@ -22,6 +22,8 @@ class TunnelLayer final : public Transport {
 public:
     explicit TunnelLayer(std::unique_ptr<Transport> direct) : m_direct(std::move(direct)) {}
 
+    void disconnect() override { m_direct->disconnect(); }
+
     std::vector<Result> perform(std::vector<Request> const& requests, base::TimePoint deadline,
                                 base::Stop const& stop) override
     {
@@ -119,6 +121,8 @@ private:
 class LoginLayer final : public Transport {
 public:
     explicit LoginLayer(std::unique_ptr<Transport> inner) : m_inner(std::move(inner)) {}
+
+    void disconnect() override { m_inner->disconnect(); }
 
     std::vector<Result> perform(std::vector<Request> const& given, base::TimePoint deadline,
                                 base::Stop const& stop) override

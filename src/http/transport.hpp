@@ -80,6 +80,8 @@ public:
     /// not answered by then is a Fault timed_out). Throws Interrupted. Not thread-safe: one Transport per thread.
     virtual std::vector<Result> perform(std::vector<Request> const& requests, base::TimePoint deadline,
                                         base::Stop const& stop) = 0;
+    /// Closes the connections that it has kept. A node that shuts down waits 5 s for an idle one.
+    virtual void disconnect() {}
 };
 
 /// The real one, over curl_multi: HTTP/1.1, redirects not followed, a body above 128 MiB is a Fault. Keeps connections

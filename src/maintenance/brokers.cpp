@@ -2,6 +2,7 @@
 
 #include "audit/environment.hpp"
 #include "base/error.hpp"
+#include "http/transport.hpp"
 
 namespace rmqha::maintenance {
 namespace {
@@ -39,6 +40,11 @@ safety::StopFacts Brokers::ask()
     }
     facts.partition_handling = m_partition_handling;
     return facts;
+}
+
+void Brokers::disconnect()
+{
+    m_world.transport.disconnect();
 }
 
 } // namespace rmqha::maintenance

@@ -29,6 +29,8 @@ public:
 
     /// Nodes that do not answer are part of it. Throws Interrupted.
     safety::StopFacts ask();
+    /// Before a node is stopped: see http::Transport::disconnect().
+    void disconnect();
 
 private:
     health::CollectOptions m_options;

@@ -269,6 +269,7 @@ private:
             }
             m_rolling.bystanders.record(safety::Disturbance::stop);
             m_rolling.note(node + ": stopping");
+            m_rolling.brokers.disconnect();
             m_world.runner.act(node, Act::stop, m_world.clock.now() + k_stop_time, m_world.stop);
         } catch (Error const& error) {
             give_back(node);

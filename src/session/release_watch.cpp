@@ -11,6 +11,8 @@ class ReleaseWatch::Transport final : public http::Transport {
 public:
     explicit Transport(ReleaseWatch& watch) : m_watch(watch), m_transport(watch.m_network.make_transport()) {}
 
+    void disconnect() override { m_transport->disconnect(); }
+
     std::vector<http::Result> perform(std::vector<http::Request> const& requests, base::TimePoint deadline,
                                       base::Stop const& stop) override
     {

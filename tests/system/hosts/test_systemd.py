@@ -120,6 +120,11 @@ def test_one_login_for_each_host_that_ends_with_rmqha(site, version):
     servers[2].kill_broker()
     assert logins_of("failover recover rabbit3 --deadline 10m") == [1, 1, 1]
     assert logins_of("monitor bundle logs.tar.gz") == [1, 1, 1]
+    servers[0].run("cd /etc/systemd/system; mkdir rabbitmq-server.service.d; printf '%s\\n' [Service] ExecStop= "
+                   "'ExecStop=+/bin/sh -c \"ss -Htn state established sport = 15672 >/run/kept\"' "
+                   ">rabbitmq-server.service.d/stop.conf; systemctl daemon-reload")
+    assert logins_of("cluster rolling-restart --only rabbit1 --yes --deadline 10m") == [1, 1, 1]
+    assert not servers[0].run("cat /run/kept")  # the node would wait for them
     assert not connections()
 
     servers[2].kill_broker()
