@@ -370,13 +370,23 @@ private:
                    : "The node was told to start again, but has no process: it is down.";
     }
 
+    /// To tell the next boot from the last one.
+    void note_last_run(std::string const& node)
+    {
+        auto const deadline = m_world.clock.now() + 1min;
+        try {
+            auto const unit = m_world.runner.status(node, deadline, m_world.stop).supervision;
+            m_watches[node] = runner::CrashWatch(unit ? unit->run : "");
+            m_booted[node] = recover::last_boot_of(m_world.runner, node, deadline, m_world.stop);
+        } catch (Error const&) { // it must be started all the same
+        }
+    }
+
     std::optional<Stuck> change_and_start(std::string const& node)
     {
         std::optional<Stuck> failed;
-        if (m_world.runner.platform(node) == runner::Platform::host) { // to tell this boot from the last one
-            auto const before = recover::look_at(m_world.runner, node, m_world.clock.now() + 1min, m_world.stop);
-            m_booted[node] = before.life.booted;
-            m_watches[node] = runner::CrashWatch(before.supervision.value_or(runner::Supervision{}).run);
+        if (m_world.runner.platform(node) == runner::Platform::host) {
+            note_last_run(node);
         }
         if (m_rolling.hook) {
             m_rolling.note(node + ": running the hook");

@@ -306,6 +306,13 @@ Node look_at(runner::Runner& runner, std::string const& node, base::TimePoint de
     return Look(runner, node, deadline, stop).take();
 }
 
+std::optional<logs::Time> last_boot_of(runner::Runner& runner, std::string const& node, base::TimePoint deadline,
+                                       base::Stop const& stop)
+{
+    auto const log = runner.places(node, deadline, stop).log;
+    return life_of(text_of(runner.read_all(node, {{log, k_log_size}}, deadline, stop).front())).booted;
+}
+
 Facts look_at_all(runner::Runner& runner, std::vector<std::string> const& nodes, base::TimePoint deadline,
                   base::Clock const& clock, base::Stop const& stop)
 {

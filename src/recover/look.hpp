@@ -10,6 +10,10 @@ namespace rmqha::recover {
 /// all is a problem, which `unreached` names. Throws Interrupted.
 Node look_at(runner::Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop);
 
+/// When the node last booted, by its log. Throws Error if its host cannot be reached, and Interrupted.
+std::optional<logs::Time> last_boot_of(runner::Runner& runner, std::string const& node, base::TimePoint deadline,
+                                       base::Stop const& stop);
+
 /// Runs a command on the files of a node, running or stopped. Nothing: it could not be run. Throws Interrupted.
 std::optional<base::Finished> run_on_files(runner::Runner& runner, Node const& node, std::vector<std::string> argv,
                                            base::TimePoint deadline, base::Stop const& stop);

@@ -55,7 +55,7 @@ public:
             }
             throw Error(error.code(), error.what(), fmt::format("{}\n{}", error.hint(), k_own_command));
         }
-        if (act == Act::stop && unknown_to_systemd(node, deadline, stop).process != ProcessState::stopped) {
+        if (act == Act::stop && status(node, deadline, stop).process != ProcessState::stopped) {
             throw Error(ExitCode::unavailable,
                         fmt::format("{}: it still runs: the service {} did not start it", node, m_settings.service),
                         fmt::format("Name its service: --runner-service\n{}", k_own_command));
