@@ -26,6 +26,8 @@ using runner::ProcessState;
 /// A node that boots says little; one that is refused by its peers adds a kilobyte a second.
 constexpr std::uint64_t k_log_size = 1024 * 1024;
 constexpr std::uint64_t k_small_file = 64 * 1024;
+/// For this long, a unit that is "activating" is believed. A node that cannot notify systemd stays so while it serves.
+constexpr auto k_early_boot = std::chrono::seconds(10);
 
 /// Why the broker's tools tell nothing of a node. Empty when they do: RabbitMQ does not run in it, or not yet.
 std::string silence_of(base::Finished const& finished)
@@ -60,10 +62,12 @@ public:
 
     Node take()
     {
+        bool is_young = false;
         try {
             m_node.places = m_runner.places(m_node.name, m_deadline, m_stop);
             auto status = m_runner.status(m_node.name, m_deadline, m_stop);
             m_node.process = status.process;
+            is_young = status.uptime && *status.uptime < k_early_boot;
             m_node.supervision = std::move(status.supervision);
             m_node.container = std::move(status.container);
         } catch (base::Error const& error) {
@@ -87,7 +91,9 @@ public:
             if (state != Life::State::serves) { // an old tale: it runs, and logs elsewhere since, or less
                 state = Life::State::unknown;
             }
-            ask();
+            if (!supervision.starting || !is_young) {
+                ask();
+            }
         }
         if (m_node.process == ProcessState::running && m_node.members.empty() && !m_node.gave_up.empty()) {
             ask_khepri_for_members();

@@ -55,6 +55,7 @@ public:
     {
         m_lookout.ended(step);
         m_current = step.finishing; // those change only the census
+        m_awaited = step.code == "start" ? step.node : "";
     }
 
     Outcome outcome(procedure::Outcome steps)
