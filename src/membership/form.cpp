@@ -139,7 +139,8 @@ std::optional<Step> settings_step(FormFacts const& facts, Blueprint const& clust
     return step;
 }
 
-std::optional<Step> plugins_step(FormFacts const& facts, Blueprint const& cluster, Node const& node)
+std::optional<Decision> plugins_step(FormFacts const& facts, Blueprint const& cluster, Node const& node,
+                                     recover::Tried const& tried)
 {
     auto const& enabled = facts.plugins.at(node.name);
     Words missing;
@@ -150,6 +151,12 @@ std::optional<Step> plugins_step(FormFacts const& facts, Blueprint const& cluste
     }
     Words argv{"rabbitmq-plugins", "enable"};
     argv.insert(argv.end(), missing.begin(), missing.end());
+    if (tried.contains("plugins", node.name)) {
+        return Stuck{node.name,
+                     fmt::format("the plugin {} is still not enabled", missing.front()),
+                     "Check what this does on its host:",
+                     {{node.name, argv}}};
+    }
     return Step{.code = "plugins",
                 .node = node.name,
                 .reason = fmt::format("to enable {}", fmt::join(missing, ", ")),
@@ -322,8 +329,8 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
             auto const start = waits ? start_of_dead_joiner(facts, cluster, cookie, tried) : std::nullopt;
             return start ? *start : decision;
         }
-        if (auto const step = plugins_step(facts, cluster, node)) {
-            return *step;
+        if (auto const decision = plugins_step(facts, cluster, node, tried)) {
+            return *decision;
         }
         if (auto const decision = autostart_step(facts, node, tried)) {
             return *decision;

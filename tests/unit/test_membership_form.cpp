@@ -222,6 +222,14 @@ TEST_CASE("whatever stands in the way of a cluster is named", "[members]")
         facts.nodes.node(k_b).unreached = "no route to host";
         CHECK(planned(facts) == Lines{"stuck rabbit@b: no route to host"});
     }
+    SECTION("a plugin that stays disabled")
+    {
+        facts.plugins[k_b] = {};
+        recover::Tried tried;
+        tried.add("plugins", k_b, {});
+        CHECK(std::get<Stuck>(membership::prepare_step(facts, k_blueprint, "NEW", tried)).reason ==
+              "the plugin rabbitmq_management is still not enabled");
+    }
     SECTION("a cookie that cannot be read")
     {
         facts.nodes.node(k_b).cookie.clear();
