@@ -169,6 +169,17 @@ public:
         }
     }
 
+    std::vector<std::string> not_restarted() const
+    {
+        std::vector<std::string> names;
+        for (auto const& [name, running] : m_facts.running) {
+            if (running.restarted != true) {
+                names.push_back(name);
+            }
+        }
+        return names;
+    }
+
 private:
     procedure::Decision complete_replicas()
     {
@@ -257,10 +268,11 @@ void add_running_settings(FormFacts& facts, World const& world)
     }
 }
 
-procedure::Outcome form(Blueprint const& cluster, JoinWanted const& wanted, World const& world)
+Formed form(Blueprint const& cluster, JoinWanted const& wanted, World const& world)
 {
     Forming forming(cluster, wanted, world);
-    return procedure::run(forming, world);
+    auto outcome = procedure::run(forming, world);
+    return {{std::move(outcome)}, forming.not_restarted()};
 }
 
 std::vector<procedure::Decision> plan_form(Blueprint const& cluster, JoinWanted const& wanted, World const& world)

@@ -14,9 +14,13 @@ FormFacts look_for_form(Blueprint const& cluster, recover::Lookout& lookout, pro
 /// Asks the running nodes which settings they use, and whether they were started after those were written.
 void add_running_settings(FormFacts& facts, procedure::World const& world);
 
+struct Formed : procedure::Outcome {
+    std::vector<std::string> not_restarted; ///< nodes that were not seen to have booted with their settings
+};
+
 /// Makes the nodes one cluster, as the blueprint has it. Throws as procedure::run() does; Interrupted between two
 /// steps.
-procedure::Outcome form(Blueprint const& cluster, JoinWanted const& wanted, procedure::World const& world);
+Formed form(Blueprint const& cluster, JoinWanted const& wanted, procedure::World const& world);
 
 /// The steps of form(), as far as they can be foreseen.
 std::vector<procedure::Decision> plan_form(Blueprint const& cluster, JoinWanted const& wanted,

@@ -151,6 +151,8 @@ def test_a_hardened_host_runs_with_its_settings(site, version):
     server.await_listener(15672)
     assert server.run("rabbitmqctl eval 'application:get_env(rabbit, heartbeat).'").strip() == "{ok,17}"
     site.rmqha("cluster status prod.toml")
+    server.run("touch -d tomorrow /etc/rabbitmq/conf.d/90-rmqha.conf")
+    assert "take effect at their next start" in site.rmqha("cluster form prod.toml").flat
 
     for fault, reason in (("chmod 700 .", "cannot read"), ("chmod 755 .; echo heartbeat = 5 >99.conf", "99.conf overrides")):
         server.run("cd /etc/rabbitmq/conf.d; " + fault)
