@@ -68,7 +68,12 @@ std::size_t add_replicas(Context& context, runner::Runner& runner, JoinOptions c
 /// `cluster forget` disables the unit, and so do RPM packages.
 void warn_unless_enabled(Context& context, runner::Runner& runner, std::string const& node)
 {
-    auto const unit = runner.status(node, context.clock.now() + std::chrono::minutes(1), context.stop).supervision;
+    std::optional<runner::Supervision> unit;
+    try {
+        unit = runner.status(node, context.clock.now() + std::chrono::minutes(1), context.stop).supervision;
+    } catch (Error const& error) { // it has joined all the same
+        context.console.warn(fmt::format("cannot tell whether the node starts when its host boots: {}", error.what()));
+    }
     if (unit && unit->autostart && !unit->autostart->enabled) {
         context.console.warn(fmt::format("{} does not start when its host boots. To change that: {}", node,
                                          runner.describe(node, unit->autostart->enable)));
