@@ -265,7 +265,7 @@ def test_tunnels_from_a_host_without_a_route(site):
         publish(0)
         wait_until("they arrive", lambda: witness.lengths()["jobs"] == 1000)
         publish(1)
-        bastion.run("pkill -KILL 'sshd|microsocks'")
+        bastion.run("systemctl stop ssh; pkill -KILL 'sshd|microsocks'")  # else systemd restarts it at once
         publish(2)
         assert "the tunnel (" in site.rmqha("monitor check", exits=3)
         assert publisher.prints("trying again", times=3)
