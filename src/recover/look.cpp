@@ -62,12 +62,12 @@ public:
 
     Node take()
     {
-        bool is_young = false;
+        std::optional<bool> is_young;
         try {
             m_node.places = m_runner.places(m_node.name, m_deadline, m_stop);
             auto status = m_runner.status(m_node.name, m_deadline, m_stop);
             m_node.process = status.process;
-            is_young = status.uptime && *status.uptime < k_early_boot;
+            is_young = status.uptime ? std::optional(*status.uptime < k_early_boot) : std::nullopt;
             m_node.supervision = std::move(status.supervision);
             m_node.container = std::move(status.container);
         } catch (base::Error const& error) {
@@ -87,11 +87,12 @@ public:
         if (m_node.process == ProcessState::stopped) {
             look_behind(state);
         }
-        if (m_node.process == ProcessState::running && !m_node.serves && state != Life::State::boots) {
-            if (state != Life::State::serves) { // an old tale: it runs, and logs elsewhere since, or less
+        bool const has_started = is_young == false && !supervision.starting; // its log may leave out the end of a boot
+        if (m_node.process == ProcessState::running && !m_node.serves && (state != Life::State::boots || has_started)) {
+            if (state != Life::State::serves && state != Life::State::boots) { // an old tale: it runs, and logs elsewhere since, or less
                 state = Life::State::unknown;
             }
-            if (!supervision.starting || !is_young) {
+            if (!supervision.starting || is_young != true) {
                 ask();
             }
         }

@@ -19,7 +19,8 @@ constexpr auto* k_settings_name = "90-rmqha.conf";
 constexpr auto* k_ask_for_places =
     R"erl(C = rabbit_prelaunch:get_context(), [io:format("~nplace ~s ~ts~n", [K, V]) || {K, V} <- )erl"
     R"erl([{data, maps:get(data_dir, C, maps:get(mnesia_dir, C, ""))}, {config, maps:get(main_config_file, C)}, )erl"
-    R"erl({more, maps:get(additional_config_files, C, "")}] ++ [{log, L} || L <- rabbit:log_locations()], )erl"
+    R"erl({more, maps:get(additional_config_files, C, "")}, {boots, atom_to_list(rabbit:is_booting())}] ++ )erl"
+    R"erl([{log, L} || L <- rabbit:log_locations()], )erl"
     R"erl(is_list(V)], ok.)erl";
 
 std::vector<std::string> lines_printed(base::RunResult const& result)
@@ -261,7 +262,9 @@ void HostPlaces::ask_node(std::string const& node, Places& places, base::TimePoi
             logs.push_back(path);
         }
     }
-    if (places.is_confirmed && std::ranges::count(logs, places.log) == 0) {
+    if (answer.find("place boots true") != std::string::npos) { // it logs to its standard output at first
+        places.is_confirmed = false;
+    } else if (places.is_confirmed && std::ranges::count(logs, places.log) == 0) {
         auto const file = logs.empty() ? "" : logs.front();
         set_log(node, places, file);
         places.is_confirmed = places.log == file || (file.empty() && answer.find("<stdout>") != std::string::npos);

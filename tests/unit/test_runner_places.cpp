@@ -21,17 +21,20 @@ std::optional<std::string> data_by(std::string const& script)
     return environment.value_of("MNESIA_BASE");
 }
 
-/// Of a stopped node whose unit, rabbitmq-env.conf and rabbitmq.conf have these lines.
-runner::Places places_by(std::string const& unit, std::string const& variables, std::string const& settings)
+/// Of a node whose unit, rabbitmq-env.conf and rabbitmq.conf have these lines. It is stopped, unless it has an
+/// `answer`.
+runner::Places places_by(std::string const& unit, std::string const& variables, std::string const& settings,
+                         std::string const& answer = {})
 {
     test::TemporaryFolder const folder;
+    base::write_file(folder / "rabbitmqctl", fmt::format("#!/bin/sh\necho '{}'\n", answer), 0700);
     base::write_file(folder / "env.conf", variables);
     base::write_file(folder / "rabbitmq.conf", settings);
     base::write_file(
         folder / "systemctl",
-        fmt::format("#!/bin/sh\n[ $1 = cat ] && exec echo '{1}'\necho MainPID=0; echo LoadState=loaded\n"
+        fmt::format("#!/bin/sh\n[ $1 = cat ] && exec echo '{1}'\necho MainPID={2}; echo LoadState=loaded\n"
                     "echo Environment=RABBITMQ_CONF_ENV_FILE={0}/env.conf RABBITMQ_CONFIG_FILE={0}/rabbitmq\n",
-                    folder.path().string(), unit),
+                    folder.path().string(), unit, answer.empty() ? 0 : 1),
         0700);
     test::Variable const path("PATH", folder.path().string() + ":" + base::environment("PATH").value_or("/bin"));
     config::Settings host;
@@ -92,4 +95,13 @@ TEST_CASE("a stopped node's places follow from its unit and its files", "[runner
     CHECK(places_by("", "LOGS=-", "").log_is_journal);
     CHECK_FALSE(places_by("", "", "log.console = true\nlog.file.level = info").log_is_journal);
     CHECK(places_by("StandardOutput=append:/out", "", "log.console = true").log == "/out");
+}
+
+TEST_CASE("a node is believed about its log only when it has booted", "[runner]")
+{
+    auto const log_if = [](std::string const& boots) {
+        return places_by("", "", "", "place data /d\nplace boots " + boots + "\nplace log <stdout>").log;
+    };
+    CHECK(log_if("true") == "/var/log/rabbitmq/rabbit@localhost.log");
+    CHECK(log_if("false") == "journalctl -u rabbitmq-server");
 }
