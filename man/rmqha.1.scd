@@ -925,6 +925,8 @@ backtick, a backslash or a character outside ASCII, rmqha runs the tool as the u
 sudo must allow _sh_ for that, and for running _rabbitmq-env.conf_ (see below). Printed remedies for such names begin with _sudo -u rabbitmq_. Leave that out in a
 container of the official image.
 
+A node is not stopped for a restart if its unit is masked, has not started it, or would start it with another data directory.
+
 Nodes are started and stopped by systemd. If something else starts them, give the command:
 
 	*--runner-start* '_service rabbitmq-server start_'

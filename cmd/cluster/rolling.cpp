@@ -19,6 +19,7 @@
 #include "maintenance/rolling_procedure.hpp"
 #include "output/text.hpp"
 #include "recover/queue_check.hpp"
+#include "runner/restart.hpp"
 #include "runner/tool.hpp"
 #include "safety/rebalance.hpp"
 #include "session/connection.hpp"
@@ -26,6 +27,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <future>
 #include <memory>
 
 namespace rmqha::cmd {
@@ -147,6 +149,29 @@ std::set<std::string> inspect_containers(Context& context, runner::Runner& runne
         }
     }
     return self_draining;
+}
+
+/// A plan is shown even if the hosts cannot be reached.
+void require_restartable(Context& context, runner::Runner& runner, std::vector<safety::StopQuestion> const& stops,
+                         bool is_plan)
+{
+    auto const deadline = context.clock.now() + k_inspection_time;
+    std::vector<std::future<void>> checks;
+    for (auto const& stop : stops) {
+        checks.push_back(std::async(std::launch::async, [&] {
+            runner::require_restartable(runner, *stop.nodes.begin(), deadline, context.stop);
+        }));
+    }
+    for (auto& check : checks) {
+        try {
+            check.get();
+        } catch (Error const& error) {
+            if (!is_plan || error.code() == ExitCode::no) {
+                throw;
+            }
+            context.console.warn(error.what());
+        }
+    }
 }
 
 base::Command hook_command(RollingOptions const& options, std::string const& node)
@@ -323,6 +348,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
     wanted.nodes = zones::zone_by_zone(wanted.nodes, layout);
     maintenance::Bystanders bystanders(context, [&](auto const& question) { return context.confirmed(question); });
     auto const stops = stops_of(facts.snapshot, wanted);
+    require_restartable(context, access.runner(), stops, context.dry_run() || !options.emit.empty());
     facts = bystanders.gate().complete(std::move(facts), stops);
     auto plan = planned(access, facts, wanted, options, inspect_containers(context, access.runner(), wanted.nodes));
     for (auto& node : plan.plan) {

@@ -144,7 +144,11 @@ private:
                      .empty();
         }
         auto const log = joined({part});
-        if (!reaches_back) {
+        if (m_places.log_is_lost) {
+            log->problem = base::Error(base::ExitCode::data,
+                                       m_node + ": logs to its standard output, and its unit has not started it",
+                                       "Give that output as a file.");
+        } else if (!reaches_back) {
             log->if_empty =
                 base::Error(base::ExitCode::denied, m_node + ": logs to the journal, which is empty or may not be read",
                             "Log in as a user who may read it, or use sudo: --runner-sudo.");

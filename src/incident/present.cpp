@@ -36,7 +36,8 @@ Present present_of(runner::Runner& runner, std::string const& node, bool is_seen
         bool const is_starting = supervision && supervision->starting;
         if (!is_seen && present.status.process == ProcessState::running && !is_starting) {
             ask_whether_it_serves(present, runner, deadline, patience.stop);
-        } else if (!is_seen && supervision && (!supervision->result.empty() || supervision->restarts > 0)) {
+        } else if (!is_seen && supervision && supervision->refusal.empty() &&
+                   (!supervision->result.empty() || supervision->restarts > 0)) {
             auto const places = runner.places(node, deadline, patience.stop);
             present.last_words =
                 runner::last_words_in(runner::read_startup_output(runner, node, places, deadline, patience.stop));

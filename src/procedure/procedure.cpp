@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/stop.hpp"
+#include "runner/restart.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
@@ -217,6 +218,15 @@ void throw_if_late(World const& world, std::string const& reason)
 
 void run_commands(std::vector<Command> const& commands, World const& world, base::Stop const& stop)
 {
+    std::set<std::string> stopped;
+    for (auto const& command : commands) {
+        using What = decltype(Command::what);
+        if (command.what == What(runner::Act::stop)) {
+            stopped.insert(command.node);
+        } else if (command.what == What(runner::Act::start) && stopped.contains(command.node)) {
+            runner::require_restartable(world.runner, command.node, world.clock.now() + command.time, stop);
+        }
+    }
     for (auto const& command : commands) {
         auto const deadline = world.clock.now() + command.time;
         if (auto const* const act = std::get_if<runner::Act>(&command.what)) {

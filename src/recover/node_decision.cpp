@@ -97,6 +97,13 @@ Decision join(Facts const& facts, Node const& node, Node const& peer, Tried cons
         (other == Data::standalone && !classify(facts, node).is_separate()) || began_after(peer, node)) {
         return Stuck{peer.name, "runs as a separate cluster", "Recover that node: rmqha failover recover " + peer.name};
     }
+    if (!node.places.next_data.empty()) {
+        return Stuck{node.name,
+                     fmt::format("runs as a separate cluster in {}, but its data should be in {}", node.places.data,
+                                 node.places.next_data),
+                     "If clients have used it, save their messages with rmqha queue dump. Then restart it, and try again:",
+                     {{node.name, Act::stop}, {node.name, Act::start}}};
+    }
     if (node.members.size() > 1) {
         return Stuck{node.name,
                      fmt::format("member of another cluster with {} nodes", node.members.size()),
@@ -217,6 +224,10 @@ Step start_step(Facts const& facts, Node const& node)
 /// Its last start has failed, and its log does not say why.
 Stuck stuck_before_log(Facts const& facts, Node node, Tried const& tried)
 {
+    if (node.supervision && !node.supervision->refusal.empty()) { // any output is that of an earlier start
+        return {node.name, "systemd does not start it: " + node.supervision->refusal,
+                "Correct that, and try again. To see more: " + node.places.status_command};
+    }
     node.life.trouble = trouble_in_output(node);
     auto const& trouble = node.life.trouble;
     if (!trouble && !node.no_log.empty() && node.last_words.empty()) {
@@ -358,6 +369,10 @@ Decision step_for_node(Facts const& facts, std::string const& name, Tried const&
     }
     if (auto const stuck = stuck_at_host_fault(node)) {
         return *stuck;
+    }
+    if (!node.is_active() && node.supervision && !node.supervision->unmask.empty()) {
+        return Stuck{name, "its unit is masked", "If it should run, unmask it, and try again:",
+                     {{name, node.supervision->unmask}}};
     }
     if (is_on_host(node) && state.data == Data::unknown && state.membership == Membership::counted &&
         !tried.started.contains(name)) {

@@ -141,6 +141,9 @@ Places HostPlaces::read_configuration(std::string const& node, base::TimePoint d
             files.push_back(value.substr(0, value.rfind(" (")));
         } else if (line == "LoadState=loaded") {
             places.unit = service;
+        } else if (line == "LoadState=masked") {
+            places.unit = service;
+            places.doubt = "its unit is masked, which hides where its data is";
         }
     }
     environment.add_assignments(m_start);
@@ -271,6 +274,20 @@ void HostPlaces::ask_node(std::string const& node, Places& places, base::TimePoi
     }
 }
 
+/// Where nothing is configured, and the usual directory is not there, RabbitMQ is installed with other defaults.
+bool HostPlaces::moves_data(std::string const& node, Places const& now, Places const& next, base::TimePoint deadline,
+                            base::Stop const& stop) const
+{
+    if (now.data == next.data || next.unit.empty() || !next.doubt.empty() || !m_start.empty()) {
+        return false;
+    }
+    auto const holds = [&](HostAccess::Words test) {
+        return m_access.run(node, {.argv = std::move(test), .input = {}, .deadline = deadline}, stop).status == 0;
+    };
+    return !holds({"test", now.data, "-ef", next.data}) &&
+           (next.data != defaults(node).data || holds({"test", "-d", Path(next.data).parent_path()}));
+}
+
 Places HostPlaces::configured(std::string const& node, base::TimePoint deadline, base::Stop const& stop)
 {
     if (std::lock_guard const lock(m_mutex); m_configured.contains(node)) {
@@ -298,8 +315,11 @@ Places HostPlaces::actual(std::string const& node, std::function<Status()> const
         if (places.is_confirmed) {
             places.doubt.clear();
         } else {
+            auto const next = places;
             ask_node(node, places, deadline, stop);
+            places.next_data = moves_data(node, places, next, deadline, stop) ? next.data : "";
         }
+        places.log_is_lost = places.log_is_journal && now.supervision && now.supervision->is_bypassed;
     }
     std::lock_guard const lock(m_mutex);
     return m_actual[node] = std::move(places);

@@ -62,6 +62,8 @@ struct Places {
     bool log_is_journal = false;   ///< `log` is the command line that prints it
     bool is_confirmed = false;     ///< by the running node; else all this is from its configuration
     std::string doubt = {};        ///< why `data` may be wrong; empty: there is no reason
+    std::string next_data = {};    ///< what its unit would use in place of `data` after a restart; empty: the same
+    bool log_is_lost = false;      ///< it logs to its standard output, and was not started by its unit
 };
 
 /// How Docker or Kubernetes has set up a node's container.

@@ -44,8 +44,13 @@ public:
     void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) const override
     {
         Job const job{.argv = systemctl(act), .input = {}, .deadline = deadline};
-        if (act == Act::start) {
-            lift_start_limit(node, deadline, stop);
+        if (auto const unit = act == Act::start ? status(node, deadline, stop).supervision : std::nullopt) {
+            if (unit->is_bypassed) { // a second one would fail on its ports, again and again
+                return;
+            }
+            if (unit->state == "failed") { // one that has failed too often ignores a start
+                m_access.run_all(node, {{"systemctl", "reset-failed", m_settings.service}}, deadline, stop);
+            }
         }
         try {
             m_access.run_well(node, job, stop);
@@ -64,8 +69,10 @@ public:
 
     Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const override
     {
-        auto const results =
-            m_access.run_all(node, {unit_status_command(m_settings.service), process_list_command()}, deadline, stop);
+        auto const& service = m_settings.service;
+        auto const results = m_access.run_all(
+            node, {unit_status_command(service), unit_messages_command(service), process_list_command()}, deadline,
+            stop);
         auto const unit = unit_in(node, results.front());
         if (!unit) {
             return status_of_node(m_processes, node, deadline, stop);
@@ -79,7 +86,15 @@ public:
         } else if (!is_listed || listing->output.find(" beam") != std::string::npos) {
             status = unknown_to_systemd(node, deadline, stop);
         }
-        status.supervision = supervision_of(*unit, m_settings.service);
+        status.supervision = supervision_of(*unit, service);
+        if (status.supervision && property_of(*unit, "MainPID") == "0") {
+            auto const* const messages = std::get_if<base::Finished>(&results[1]);
+            auto const state = property_of(*unit, "ActiveState");
+            status.supervision->refusal = messages == nullptr ? "" : refusal_in(messages->output);
+            status.supervision->is_bypassed =
+                status.process != ProcessState::stopped &&
+                (state == "inactive" || state == "failed" || status.supervision->backing_off);
+        }
         return status;
     }
 
@@ -136,15 +151,6 @@ private:
         Words const shown{"systemctl", "show", m_settings.service};
         require_success(finished, node, shown, m_access.typed(node, shown));
         return unit_properties_in(finished.output, node);
-    }
-
-    /// A unit that has failed too often ignores a start. Whether this has worked shows afterwards.
-    void lift_start_limit(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const
-    {
-        auto const results = m_access.run_all(node, {unit_status_command(m_settings.service)}, deadline, stop);
-        if (auto const unit = unit_in(node, results.front()); unit && property_of(*unit, "ActiveState") == "failed") {
-            m_access.run_all(node, {{"systemctl", "reset-failed", m_settings.service}}, deadline, stop);
-        }
     }
 
     RunnerSettings const m_settings;

@@ -12,6 +12,9 @@ std::string to_text(Supervision const& supervision)
     if (!supervision.result.empty()) {
         text += "; its last run ended with " + supervision.result;
     }
+    text += supervision.unmask.empty() ? "" : "; its unit is masked";
+    text += supervision.refusal.empty() ? "" : "; " + supervision.refusal;
+    text += supervision.is_bypassed ? "; something else has started the node" : "";
     if (supervision.restarts > 0) {
         text +=
             supervision.restarts == 1 ? "; restarted once" : fmt::format("; restarted {} times", supervision.restarts);

@@ -24,6 +24,9 @@ struct Supervision {
     bool backing_off = false; ///< it has exited, and waits for its next automatic restart
     bool out_of_memory = false;           ///< the kernel killed it for that reason, the last time it exited
     std::optional<Autostart> autostart{}; ///< of a systemd unit that can be enabled
+    std::vector<std::string> unmask{};    ///< the command without which it cannot be started; empty: it is not masked
+    std::string refusal{};                ///< why its last start did not run the node, such as an unmet condition
+    bool is_bypassed = false;             ///< the node runs, but something else has started it
 };
 
 /// "systemd: activating (auto-restart); its last run ended with exit status 1; restarted 3 times". Pure.

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <sstream>
 
 namespace rmqha::runner {
@@ -79,7 +81,29 @@ std::optional<Supervision> supervision_of(UnitProperties const& properties, std:
                                  .enable = {"systemctl", "enable", unit},
                                  .disable = {"systemctl", "disable", unit}};
     }
+    if (get("LoadState") == "masked") {
+        supervision.unmask = {"systemctl", "unmask", unit};
+    }
     return supervision;
+}
+
+std::vector<std::string> unit_messages_command(std::string const& unit)
+{
+    return {
+        "journalctl", "-qr", "-o", "cat", "-n", "8", "UNIT=" + unit + (unit.ends_with(".service") ? "" : ".service")};
+}
+
+std::string refusal_in(std::string const& messages)
+{
+    constexpr std::array k_refusals{"unmet condition", "Condition check", "Assertion failed", "Dependency failed",
+                                    "Failed at step"};
+    std::istringstream lines(messages);
+    for (std::string line; std::getline(lines, line) && !line.starts_with("Start") && !line.starts_with("Stop");) {
+        if (std::ranges::any_of(k_refusals, [&](auto const* words) { return line.find(words) != std::string::npos; })) {
+            return line.substr(0, line.find_last_not_of('.') + 1);
+        }
+    }
+    return {};
 }
 
 } // namespace rmqha::runner

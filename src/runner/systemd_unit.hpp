@@ -22,4 +22,9 @@ std::string property_of(UnitProperties const& properties, std::string const& nam
 /// Nothing if there is no such unit.
 std::optional<Supervision> supervision_of(UnitProperties const& properties, std::string const& unit);
 
+/// Prints systemd's last messages about the unit, the newest first.
+std::vector<std::string> unit_messages_command(std::string const& unit);
+/// Supervision::refusal, by these.
+std::string refusal_in(std::string const& messages);
+
 } // namespace rmqha::runner

@@ -61,6 +61,34 @@ def test_a_unit_that_has_given_up_is_started(site, version):
     assert server.unit("ActiveState") == "active"
 
 
+def test_a_node_is_stopped_only_if_its_unit_would_bring_it_back(site, version):
+    first, second, third = site.three_nodes(version)
+
+    def refusal(server):
+        pid = server.run("pgrep -f 's rabbit [b]oot'")
+        said = site.rmqha(f"cluster rolling-restart --only {server.name} --yes --deadline 5m", exits=1).flat
+        assert server.run("pgrep -f 's rabbit [b]oot'") == pid
+        return said
+
+    second.run("rm /etc/rabbitmq/rabbitmq-env.conf; install -d -o rabbitmq /var/lib/rabbitmq/mnesia")
+    assert "its next start would use /var/lib/rabbitmq/mnesia/rabbit@rabbit2" in refusal(second)
+    first.run("systemctl mask rabbitmq-server")
+    assert "systemctl unmask" in refusal(first)
+    first.run("systemctl stop rabbitmq-server")
+    assert "systemctl unmask" in site.rmqha("failover recover rabbit1", exits=1).flat
+    first.run("systemctl unmask rabbitmq-server; cd /etc/systemd/system; mkdir rabbitmq-server.service.d\n"
+              "printf '%s\\n' [Unit] ConditionPathExists=/srv/mounted >rabbitmq-server.service.d/needs.conf; systemctl daemon-reload")
+    assert "ConditionPathExists=/srv/mounted" in site.rmqha("failover recover rabbit1 --deadline 5m", exits=1).flat
+    first.run("touch /srv/mounted")
+    site.rmqha("failover recover rabbit1 --deadline 10m")
+
+    third.run("systemctl stop rabbitmq-server; setsid rabbitmq-server >/dev/null 2>&1 </dev/null &")
+    site.wait_until_spare("rabbit1")
+    assert "its unit has not started it" in refusal(third)
+    assert third.unit("ActiveState") == "inactive"
+    assert not site.rmqha.json("failover diagnose --since 1s", exits=ANY)["complete"]
+
+
 def test_no_incident_needs_running_nodes_and_their_logs(site, version):
     servers = site.three_nodes(version)
     since = "--since " + site.as_operator("date -u +%FT%T.%NZ").strip()
