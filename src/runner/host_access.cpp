@@ -179,11 +179,12 @@ base::Command HostAccess::ssh_command(std::string const& node, std::string const
                                       base::Stop const& stop) const
 {
     auto const destination = destination_of(node).value();
-    auto const login = ssh_login(m_settings.runner, destination);
+    auto login = ssh_login(m_settings.runner, destination);
     auto const master = m_masters->open(login, deadline, stop);
     if (!master.errors.empty()) {
         throw ssh_failure(master.errors, node, destination);
     }
+    login.insert(login.begin() + 1, master.options.begin(), master.options.end());
     return {.argv = ssh_argv(login, master.socket, line), .own_session = true};
 }
 

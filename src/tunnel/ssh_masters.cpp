@@ -24,6 +24,26 @@ bool has_own_master(std::vector<std::string> const& login, base::TimePoint deadl
     }
 }
 
+/// Given only where they are needed, since an older ssh does not know them.
+std::vector<std::string> overrides_for(std::vector<std::string> const& login, base::TimePoint deadline,
+                                       base::Stop const& stop)
+{
+    std::vector<std::string> options;
+    try {
+        auto const settings =
+            base::run({.argv = with_options(login, {"-G"}), .own_session = true}, deadline, stop).output;
+        for (auto const& [setting, option] :
+             {std::pair("\nstdinnull yes", "-oStdinNull=no"), std::pair("\nremotecommand ", "-oRemoteCommand=none"),
+              std::pair("\nrequesttty force", "-T")}) {
+            if (settings.find(setting) != std::string::npos) {
+                options.emplace_back(option);
+            }
+        }
+    } catch (base::Error const&) { // the command will fail in the same way, and say so
+    }
+    return options;
+}
+
 Forwarder::Program master_program(std::vector<std::string> const& login)
 {
     auto const argv = [login](std::string const& socket) {
@@ -62,6 +82,18 @@ std::shared_ptr<Forwarder> SshMasters::forwarder_for(std::vector<std::string> co
 
 SshMasters::Master SshMasters::open(std::vector<std::string> const& login, base::TimePoint deadline,
                                     base::Stop const& stop)
+{
+    auto master = connect(login, deadline, stop);
+    std::lock_guard const lock(m_mutex);
+    if (!m_options.contains(login)) {
+        m_options.emplace(login, overrides_for(login, deadline, stop));
+    }
+    master.options = m_options.at(login);
+    return master;
+}
+
+SshMasters::Master SshMasters::connect(std::vector<std::string> const& login, base::TimePoint deadline,
+                                       base::Stop const& stop)
 {
     auto const forwarder = forwarder_for(login, deadline, stop);
     if (!forwarder) {

@@ -17,8 +17,9 @@ class Forwarder;
 class SshMasters {
 public:
     struct Master {
-        std::string socket{}; ///< for ssh -S; empty: leave it to ssh and its configuration
-        std::string errors{}; ///< what ssh said when it could not connect or log in
+        std::string socket{};               ///< for ssh -S; empty: leave it to ssh and its configuration
+        std::string errors{};               ///< what ssh said when it could not connect or log in
+        std::vector<std::string> options{}; ///< that undo settings of the user's with which no command would work
     };
 
     SshMasters();
@@ -31,11 +32,13 @@ public:
     Master open(std::vector<std::string> const& login, base::TimePoint deadline, base::Stop const& stop);
 
 private:
+    Master connect(std::vector<std::string> const& login, base::TimePoint deadline, base::Stop const& stop);
     std::shared_ptr<Forwarder> forwarder_for(std::vector<std::string> const& login, base::TimePoint deadline,
                                              base::Stop const& stop);
 
     std::mutex m_mutex;
     std::map<std::vector<std::string>, std::shared_ptr<Forwarder>> m_masters; ///< null: none of ours is used
+    std::map<std::vector<std::string>, std::vector<std::string>> m_options;
 };
 
 } // namespace rmqha::tunnel

@@ -174,7 +174,8 @@ def test_a_hardened_host_runs_with_its_settings(site, version):
     server = site.network.add_server("rabbit1", version)
     site.operator.write("prod.toml", 'node = ["rabbit1"]\nrunner = {user = "admin", sudo = true}\n[cluster]\nname = "prod"\n'
                         'plugins = ["rabbitmq_management"]\n[settings]\nheartbeat = 17\n', OPERATOR)
-    site.rmqha("cluster form prod.toml")
+    site.operator.write(".ssh/config", "StdinNull yes\nRequestTTY force\nRemoteCommand tmux attach\n", OPERATOR)
+    site.rmqha("cluster form prod.toml --deadline 10m")
     server.run("systemctl restart rabbitmq-server")
     server.await_listener(15672)
     assert server.run("rabbitmqctl eval 'application:get_env(rabbit, heartbeat).'").strip() == "{ok,17}"
