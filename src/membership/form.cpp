@@ -321,7 +321,9 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
     for (auto const& name : names) {
         auto const& node = facts.nodes.node(name);
         if (auto const step = settings_step(facts, cluster, node, cookie, tried)) {
-            return *step;
+            constexpr int k_most_times = 3; // the cookie that all get may change meanwhile
+            return tried.times(step->code, name) < k_most_times ? Decision{*step}
+                                                                : recover::no_help(node, step->reason);
         }
         if (!node.serves) {
             auto const decision = starting_step(facts, node, tried);

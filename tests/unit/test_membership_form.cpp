@@ -222,6 +222,13 @@ TEST_CASE("whatever stands in the way of a cluster is named", "[members]")
         facts.nodes.node(k_b).unreached = "no route to host";
         CHECK(planned(facts) == Lines{"stuck rabbit@b: no route to host"});
     }
+    SECTION("settings that do not stay as they were written")
+    {
+        facts.settings[k_b] = "";
+        recover::Tried tried;
+        tried.counts[{"settings", k_b}] = 3;
+        CHECK(std::get<Stuck>(membership::prepare_step(facts, k_blueprint, "NEW", tried)).node == k_b);
+    }
     SECTION("a plugin that stays disabled")
     {
         facts.plugins[k_b] = {};
