@@ -719,7 +719,7 @@ Without a _LOG_, the logs of the context's nodes are read on their hosts (see *N
 node's log file with the rotated ones of the last day, or the journal if it logs there, and what its failed starts have
 printed. rmqha also checks the current state of each node, unless *--until* is in the past.
 
-"No incident" means that all logs were read and cover the time, and that all nodes are running. If any of that could not be
+"No incident" means that all logs were read and cover the time, that all nodes are running, and that none reports an alarm. If any of that could not be
 seen, the summary begins with "not known", and the exit code is 3.
 
 For a container or pod, its output is read. On Kubernetes this includes the pod's previous container, but no earlier

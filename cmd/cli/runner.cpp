@@ -57,6 +57,12 @@ KnownNodes known_by(config::Settings const& settings, health::Snapshot const& sn
         auto const node = std::ranges::find(snapshot.nodes, config::label(settings.nodes[i]), &health::Node::address);
         if (node != snapshot.nodes.end() && node->up()) {
             known.serving.insert(known.names[i]);
+            if (node->memory_alarm == true) {
+                known.with_memory_alarm.insert(known.names[i]);
+            }
+            if (node->disk_alarm == true) {
+                known.with_disk_alarm.insert(known.names[i]);
+            }
         }
     }
     return known;

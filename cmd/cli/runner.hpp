@@ -30,6 +30,8 @@ bool runs_in_pods(session::Session& context);
 struct KnownNodes {
     std::vector<std::string> names; ///< Erlang names, in the settings' order
     std::set<std::string> serving;  ///< of these, those that take clients just now
+    std::set<std::string> with_memory_alarm{};
+    std::set<std::string> with_disk_alarm{};
 };
 /// By the settings, else by the word of the brokers and what `failover detect` has learnt before; where nobody tells,
 /// as packages name a node. Throws Error(usage) when two would be called the same, and Interrupted.

@@ -71,6 +71,10 @@ logs::Diagnosis diagnosis_of_nodes(Context& context, logs::DiagnoseOptions const
     std::shared_ptr<runner::Runner> const runner = make_runner(context, known.names);
     auto const orchestrated = orchestrator_facts(context, orchestrator::Depth::containers);
     auto nodes = incident::presents_of(*runner, known.names, known.serving, patience);
+    for (auto& one : nodes) {
+        one.has_memory_alarm = known.with_memory_alarm.contains(one.node);
+        one.has_disk_alarm = known.with_disk_alarm.contains(one.node);
+    }
     auto inputs = incident::logs_of(runner, known.names, {.since = wanted.since}, patience);
     for (auto& input : inputs) {
         auto const& supervision = std::ranges::find(nodes, input.node, &incident::Present::node)->status.supervision;

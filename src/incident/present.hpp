@@ -17,6 +17,8 @@ struct Present {
     std::string gap{};        ///< why it is not known whether it does
     std::string last_words{}; ///< of its last start, if that has failed
     std::string cookie{};     ///< a secret; read only for COOKIE-MISMATCH
+    bool has_memory_alarm = false;
+    bool has_disk_alarm = false;
 };
 
 /// All at once. `serving`: those that were seen to take clients. Throws Interrupted.
@@ -27,8 +29,8 @@ std::vector<Present> presents_of(runner::Runner& runner, std::vector<std::string
 void add_cookies(std::vector<Present>& nodes, runner::Runner& runner, std::vector<logs::Cause> const& causes,
                  logs::LogReader::Patience patience);
 
-/// Adds NODE-DOWN or a gap for each node that does not serve, and corrects the causes that the present contradicts.
-/// Pure.
+/// Adds NODE-DOWN or a gap for each node that does not serve, and the alarms that began before the logs. Corrects the
+/// causes that the present contradicts. Pure.
 void add_present(logs::Diagnosis& diagnosis, std::vector<Present> const& nodes, logs::Time now);
 
 } // namespace rmqha::incident

@@ -35,6 +35,16 @@ Cause node_down(Present const& now, logs::Time time)
     return cause;
 }
 
+void add_alarm(std::vector<Cause>& causes, Cause alarm, std::string const& resource)
+{
+    if (std::ranges::count(causes, alarm.code, &Cause::code) == 0) {
+        alarm.summary = fmt::format("{} has a {} alarm, which blocks all publishers", alarm.nodes.front(), resource);
+        alarm.evidence = {"the node reports it now; it began before the time that was read"};
+        alarm.remedy = "see what takes the space, and how to free it: rmqha monitor usage";
+        causes.push_back(std::move(alarm));
+    }
+}
+
 void check_cookies(Cause& cause, std::vector<Present> const& nodes)
 {
     // How many nodes have the cookie of this one; 0 if that is not known.
@@ -89,6 +99,12 @@ void add_present(logs::Diagnosis& diagnosis, std::vector<Present> const& nodes, 
     }
     std::erase_if(causes, [](Cause const& cause) { return cause.code.empty(); });
     for (auto const& one : nodes) {
+        if (one.has_memory_alarm) {
+            add_alarm(causes, {.code = "MEMORY-ALARM", .first = now, .last = now, .nodes = {one.node}}, "memory");
+        }
+        if (one.has_disk_alarm) {
+            add_alarm(causes, {.code = "DISK-ALARM", .first = now, .last = now, .nodes = {one.node}}, "disk");
+        }
         bool const has_log =
             std::ranges::any_of(diagnosis.logs, [&](auto const& log) { return log.node == one.node && !log.problem; });
         if (!one.gap.empty()) {

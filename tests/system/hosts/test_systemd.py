@@ -109,6 +109,11 @@ def test_no_incident_needs_running_nodes_and_their_logs(site, version):
     for server in servers:
         assert "inequivalent arg" in site.rmqha(f"queue why of-{server.name}", exits=ANY).flat
 
+    servers[0].run("rabbitmqctl set_vm_memory_high_watermark 0.0001")
+    wait_until("it is reported", lambda: site.api("rabbit1", "GET", "nodes/rabbit@rabbit1")["mem_alarm"])
+    since = "--since " + site.as_operator("date -u +%FT%T.%NZ").strip()
+    assert ("MEMORY-ALARM", "rabbit@rabbit1") in causes_of(site, since)
+
     power_off(*servers)
     for server in servers:
         server.boot()
