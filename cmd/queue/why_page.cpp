@@ -201,6 +201,8 @@ WhyLines log_lines(QueuePath const& path)
     }
     if (path.logs_gap) {
         lines.push_back("not read; for refused clients and closed channels: " + path.logs_gap->remedy);
+    } else if (lines.empty() && path.logs.is_partial) {
+        lines.emplace_back("no errors of its clients, but what was read covers less than the last 5 minutes");
     }
     return lines.empty() ? WhyLines{"no errors of its clients in the last 5 minutes"} : lines;
 }

@@ -147,6 +147,8 @@ RecentLogs read_recent(std::vector<LogInput> const& inputs, Time now, LogReader:
                 }
             }
             auto const report = reader.reports().front();
+            recent.is_partial = recent.is_partial || (!input.reaches_back && !report.from_start &&
+                                                      report.first.value_or(now) > now - k_recent_time);
             if (report.problem && (report.bytes > 0 || report.problem->whole)) { // else it has just been rotated
                 recent.unread.push_back(report.problem->whole
                                             ? report.problem->reason

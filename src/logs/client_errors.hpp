@@ -33,6 +33,7 @@ struct RecentLogs {
     Time time{};
     std::vector<ClientError> errors{}; ///< troubles first, then the most frequent
     std::vector<std::string> unread{}; ///< why, for each log that could not be read
+    bool is_partial = false;           ///< what was read of a log begins less than k_recent_time ago
 };
 
 /// Throws Interrupted.

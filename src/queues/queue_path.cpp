@@ -91,6 +91,7 @@ QueuePath get_queue_path(session::Session& session, std::string const& name, con
     path.logs_gap = logs_gap;
     if (recent) {
         path.logs = {.time = recent->time, .errors = health::errors_about(*recent, key.first, key.second)};
+        path.logs.is_partial = recent->is_partial;
     }
     path.balance = flow::balance_of(path.queue, path.facts);
     session::Management api(session, session.clock.now() + k_why_time);

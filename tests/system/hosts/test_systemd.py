@@ -108,6 +108,8 @@ def test_no_incident_needs_running_nodes_and_their_logs(site, version):
         assert {node for one in refusals for node in one["nodes"]} == {f"rabbit@{server.name}" for server in servers}
     for server in servers:
         assert "inequivalent arg" in site.rmqha(f"queue why of-{server.name}", exits=ANY).flat
+    servers[0].run("rm /var/log/rabbitmq/rabbit@rabbit1.log.*")
+    assert "covers less than" in site.rmqha("queue why of-rabbit1", exits=ANY).flat
 
     servers[0].run("rabbitmqctl set_vm_memory_high_watermark 0.0001")
     wait_until("it is reported", lambda: site.api("rabbit1", "GET", "nodes/rabbit@rabbit1")["mem_alarm"])
