@@ -356,6 +356,11 @@ Causes cluster_disagrees(Case const& the_case)
                            "if {1} was reset, keep {0}, which may have the only data left, and let {1} join it. If {0} "
                            "was removed, let it join again, which loses its own data: rmqha failover recover {0}",
                            node, peer);
+                       if (peer == node) { // it has passed on what its peer said
+                           cause.summary = node + " has started without its data, while its cluster still counts it";
+                           cause.remedy = "check that its data directory is in place, and restart it. If the data is "
+                                          "gone: rmqha failover recover " + node;
+                       }
                        for (auto const* const other : the_case.of({Kind::node_removed, Kind::node_reset})) {
                            if (cause.evidence.size() < k_most_evidence + 2 && other->first <= cause.first) {
                                cause.evidence.push_back(evidence_of(the_case, *other));

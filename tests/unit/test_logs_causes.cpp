@@ -448,6 +448,13 @@ TEST_CASE("a node that waits for a cluster it was removed from is told so")
     CHECK_THAT(cause.remedy, Catch::Contains("rmqha failover recover b@h"));
 }
 
+TEST_CASE("a node that disagrees with its old peer is not told to join itself")
+{
+    auto const cause =
+        cause_of(Logs().add("b@h", 1, "Node 'a@h' thinks it's clustered with node 'b@h', but 'b@h' disagrees", "error"));
+    CHECK(cause.summary == "b@h has started without its data, while its cluster still counts it");
+}
+
 TEST_CASE("a metadata store without a majority is no riddle")
 {
     CHECK(error_code("Could not declare queue 'q' in vhost '/' because the metadata store operation timed out") ==
