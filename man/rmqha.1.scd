@@ -903,7 +903,8 @@ are *failover drill*, *failover recover*, *failover diagnose*, *monitor bundle*,
 *rmqha cluster up*. All others are reached by *ssh* or, in containers, by *docker* or *kubectl*.
 
 *rmqha* runs the system's *ssh* with the user's configuration, keys and agent. The login must work without a prompt
-(test it with _ssh HOST true_), the host's key must be known, and the host must have a POSIX shell. The host is the
+(test it with _ssh HOST true_), the host's key must be known, and the host must have a POSIX shell whose
+start-up files print nothing without a terminal. The host is the
 node's address or, if that is only a forwarded port, the part of its Erlang name after the _@_. To set another one,
 use _ssh=[USER@]HOST[:PORT]_:
 

@@ -125,7 +125,7 @@ void tell_problems(Context& context, logs::Diagnosis const& diagnosis)
         auto const others = diagnosis.logs.size() - 1;
         throw Error(log.problem->code,
                     text_of(log) + (others == 0 ? "" : fmt::format("; the other {} could not be read either", others)),
-                    !log.problem->hint.empty()
+                    !log.problem->hint.empty() || log.problem->code == ExitCode::unavailable
                         ? log.problem->hint
                         : "Use a log of RabbitMQ 3.8 or later: a file such as /var/log/rabbitmq/rabbit@host.log, or "
                           "the output of journalctl -u rabbitmq-server, docker logs or kubectl logs.");

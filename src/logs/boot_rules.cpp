@@ -437,7 +437,7 @@ Causes boot_failed(Case const& the_case)
         });
         if (!settings.empty()) {
             cause.summary = fmt::format("{} does not start with the setting {}", node, listed(subjects(settings)));
-            cause.remedy = "correct or remove that in its rabbitmq.conf, then: rmqha failover recover " + node;
+            cause.remedy = "correct or remove that in its rabbitmq.conf or conf.d, then: rmqha failover recover " + node;
         }
         add_outcome(the_case, cause, node);
         causes.push_back(std::move(cause));

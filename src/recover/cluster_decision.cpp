@@ -292,7 +292,10 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
             if (!node.unreached.empty()) {
                 stuck.push_back({node.name, node.unreached, "Bring its host back, and try again."});
             } else if (!node.outlived_by || is_outside(facts, node)) {
-                stuck.push_back({node.name, "its database is missing", "Restore it from a backup, and try again."});
+                stuck.push_back({node.name, "its database is missing",
+                                 fmt::format("Check that the volume of {} is mounted, or restore that from a backup, "
+                                             "and try again.",
+                                             node.places.data)});
             }
         }
         if (stuck.empty()) {

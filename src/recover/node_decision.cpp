@@ -45,7 +45,7 @@ std::string remedy_of(Facts const& facts, Node const& node, Tried const& tried)
                                "again:\n  {} delete pod {}",
                                home, facts.orchestrator.set->kubectl, node.places.pod);
         }
-        return "Correct or remove that in its rabbitmq.conf, and try again.";
+        return "Correct or remove that in its rabbitmq.conf or conf.d, and try again.";
     case Kind::files_short:
     case Kind::files_out:
         return is_on_host(node) ? "Raise its limit of open files (LimitNOFILE in its systemd unit), and try again."

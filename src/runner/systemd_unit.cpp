@@ -45,9 +45,10 @@ UnitProperties unit_properties_in(std::string const& output, std::string const& 
         if (equals != std::string::npos && line.find(' ') > equals) {
             properties.emplace(line.substr(0, equals), line.substr(equals + 1));
         } else if (!line.empty()) {
-            throw base::Error(base::ExitCode::unavailable,
-                              fmt::format("{}: a login on its host prints \"{}\" into the output", node, line),
-                              "Make sure that .bashrc and other login scripts there print nothing without a terminal.");
+            throw base::Error(
+                base::ExitCode::unavailable,
+                fmt::format("{}: a login on its host prints \"{}\" into the output; silence .bashrc there", node, line),
+                "Make sure that .bashrc and other login scripts there print nothing without a terminal.");
         }
     }
     return properties;

@@ -145,7 +145,8 @@ TEST_CASE("a service's process is found by what systemctl says", "[runner]")
 TEST_CASE("what a login script writes is not taken for an answer", "[runner]")
 {
     auto const error = test::error_of([] { state_by("Welcome\\n\\nMainPID=1"); });
-    CHECK(error.what() == std::string("rabbit@localhost: a login on its host prints \"Welcome\" into the output"));
+    CHECK(error.what() == std::string("rabbit@localhost: a login on its host prints \"Welcome\" into the output; "
+                                      "silence .bashrc there"));
 }
 
 TEST_CASE("what would be run is told as a person types it", "[runner]")
