@@ -136,6 +136,21 @@ Decision finish(Facts const& facts, Wanted const& wanted, Tried const& tried)
     return whole(facts, wanted);
 }
 
+/// A running node can be removed once its peers give each group a majority without it. RabbitMQ adds the members of
+/// the stream coordinator one a minute, so that may have only two.
+std::optional<Step> restore_beside(Facts const& facts, std::string const& node, Tried const& tried)
+{
+    if (!facts.census || !are_all_up(facts) || stuck_at_lost_replicas(facts)) {
+        return std::nullopt;
+    }
+    for (auto const* const peer : facts.serving(node)) {
+        if (auto step = restore_step(*facts.census, peer->name); step && tried.times(step->code, peer->name) < 2) {
+            return step;
+        }
+    }
+    return std::nullopt;
+}
+
 /// Nodes take clients, and no host tells of one that does: then nothing is known of what to recover.
 std::optional<Stuck> stuck_at_seen(Facts const& facts, std::set<std::string> const& seen, Tried const& tried)
 {
@@ -370,7 +385,13 @@ Decision next_step(Facts const& facts, Wanted const& wanted, Tried const& tried)
         decision = finish(without(facts, given_up_nodes(facts)), wanted, tried);
     }
     auto* const step = std::get_if<Step>(&decision);
-    return step != nullptr ? with_losses(std::move(*step), facts) : decision;
+    if (step == nullptr) {
+        return decision;
+    }
+    auto const node = step->node;
+    decision = with_losses(std::move(*step), facts);
+    auto const restore = std::holds_alternative<Stuck>(decision) ? restore_beside(facts, node, tried) : std::nullopt;
+    return restore ? *restore : decision;
 }
 
 } // namespace rmqha::recover

@@ -219,6 +219,19 @@ TEST_CASE("a node is not replaced while another is down that may have what only 
     CHECK(decided<Step>(facts, k_node, tried).code == "replace");
 }
 
+TEST_CASE("the stream coordinator gets its third member before a running one is removed", "[recover]")
+{
+    auto facts = well_cluster();
+    facts.node(k_a).gave_up = {k_b};
+    facts.node(k_a).record_age = std::chrono::minutes(1);
+    facts.node(k_b).data_age = std::chrono::hours(1);
+    facts.census->groups = {group_on(recover::ReplicaGroup::Kind::coordinator, {k_a, k_b})};
+    auto const first = decided<Step>(facts, {});
+    CHECK(first.code + " " + first.node == "restore rabbit@c");
+    facts.census->groups = {group_on(recover::ReplicaGroup::Kind::coordinator, {k_a, k_b, k_c})};
+    CHECK(decided<Step>(facts, {}).code == "replace");
+}
+
 TEST_CASE("a node that waits in vain for a cluster that has removed it is replaced", "[recover]")
 {
     auto facts = well_cluster();
