@@ -38,6 +38,9 @@ def test_given_up_nodes_that_rejoin_by_themselves_are_emptied(site):
         server.boot()
         server.start_broker()
     wait_until("they have rejoined", lambda: site.running_nodes("rabbit1") == 3)
+    survivor.run("rabbitmqctl eval 'ra:cast_aux_command({rabbit_stream_coordinator, node()}, maybe_resize_coordinator_cluster).'")
+    wait_until("the stream coordinator counts one of them, as it does after up to a minute", lambda: int(survivor.run(
+        "rabbitmqctl eval 'length(element(2, ra:members({rabbit_stream_coordinator, node()}))).'")) > 1)
 
     assert "with its old data" in site.rmqha("failover recover --cluster --yes --deadline 20m").flat
     for server in lost:
