@@ -274,6 +274,14 @@ void HostPlaces::ask_node(std::string const& node, Places& places, base::TimePoi
     }
 }
 
+bool HostPlaces::holds(std::string const& node, HostAccess::Words const& test, base::TimePoint deadline,
+                       base::Stop const& stop) const
+{
+    auto const result = m_access.run_all(node, {test}, deadline, stop).front();
+    auto const* const finished = std::get_if<base::Finished>(&result);
+    return finished != nullptr && finished->status == 0;
+}
+
 /// Where nothing is configured, and the usual directory is not there, RabbitMQ is installed with other defaults.
 bool HostPlaces::moves_data(std::string const& node, Places const& now, Places const& next, base::TimePoint deadline,
                             base::Stop const& stop) const
@@ -281,11 +289,9 @@ bool HostPlaces::moves_data(std::string const& node, Places const& now, Places c
     if (now.data == next.data || next.unit.empty() || !next.doubt.empty() || !m_start.empty()) {
         return false;
     }
-    auto const holds = [&](HostAccess::Words test) {
-        return m_access.run(node, {.argv = std::move(test), .input = {}, .deadline = deadline}, stop).status == 0;
-    };
-    return !holds({"test", now.data, "-ef", next.data}) &&
-           (next.data != defaults(node).data || holds({"test", "-d", Path(next.data).parent_path()}));
+    return !holds(node, {"test", now.data, "-ef", next.data}, deadline, stop) &&
+           (next.data != defaults(node).data ||
+            holds(node, {"test", "-d", Path(next.data).parent_path()}, deadline, stop));
 }
 
 Places HostPlaces::configured(std::string const& node, base::TimePoint deadline, base::Stop const& stop)
@@ -317,6 +323,9 @@ Places HostPlaces::actual(std::string const& node, std::function<Status()> const
         } else {
             auto const next = places;
             ask_node(node, places, deadline, stop);
+            if (places.data != next.data && !holds(node, {"test", "-d", places.data}, deadline, stop)) {
+                places = next; // it runs in a root of its own, where paths mean something else
+            }
             places.next_data = moves_data(node, places, next, deadline, stop) ? next.data : "";
         }
         places.log_is_lost = places.log_is_journal && now.supervision && now.supervision->is_bypassed;

@@ -39,6 +39,8 @@ private:
     bool has_them_open(std::string const& node, Places const& places, std::string const& pid, base::TimePoint deadline,
                        base::Stop const& stop) const;
     void ask_node(std::string const& node, Places& places, base::TimePoint deadline, base::Stop const& stop) const;
+    bool holds(std::string const& node, HostAccess::Words const& test, base::TimePoint deadline,
+               base::Stop const& stop) const;
     bool moves_data(std::string const& node, Places const& now, Places const& next, base::TimePoint deadline,
                     base::Stop const& stop) const;
     void set_log(std::string const& node, Places& places, std::string const& file) const;

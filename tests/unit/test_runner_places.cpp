@@ -100,8 +100,16 @@ TEST_CASE("a stopped node's places follow from its unit and its files", "[runner
 TEST_CASE("a node is believed about its log only when it has booted", "[runner]")
 {
     auto const log_if = [](std::string const& boots) {
-        return places_by("", "", "", "place data /d\nplace boots " + boots + "\nplace log <stdout>").log;
+        return places_by("", "", "", "place data /tmp\nplace boots " + boots + "\nplace log <stdout>").log;
     };
     CHECK(log_if("true") == "/var/log/rabbitmq/rabbit@localhost.log");
     CHECK(log_if("false") == "journalctl -u rabbitmq-server");
+}
+
+TEST_CASE("the paths of a node count only if its host has them", "[runner]")
+{
+    CHECK(places_by("", "MNESIA_DIR=/srv", "", "place data /tmp").next_data == "/srv");
+    auto const confined = places_by("", "MNESIA_DIR=/srv", "", "place data /only/in/its/root");
+    CHECK(confined.data == "/srv");
+    CHECK(confined.next_data.empty());
 }
