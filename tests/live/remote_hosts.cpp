@@ -50,6 +50,9 @@ RemoteHosts::RemoteHosts(std::vector<local::LocalCluster> clusters)
             std::filesystem::create_directories(etc);
             std::filesystem::create_directories(settings);
             std::filesystem::create_directory_symlink(settings, etc / "conf.d");
+            std::error_code exists; // from an earlier test
+            std::filesystem::create_directory_symlink(
+                cluster.folder / "data", cluster.folder / fmt::format("home/rabbit{}/mnesia", node.number), exists);
             hosts += fmt::format("mq{}) cluster={} folder={} ;;\n", node.number, cluster.name,
                                  base::shell_word(cluster.folder));
         }
