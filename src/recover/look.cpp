@@ -51,6 +51,18 @@ bool is_missing(runner::FileText const& file)
     return error != nullptr && error->code() == base::ExitCode::data;
 }
 
+/// As the last boot in the log has reported it; empty if none has.
+std::string data_directory_in(std::string_view log)
+{
+    for (std::string_view const label : {" data dir       : ", " database dir   : "}) {
+        if (auto const at = log.rfind(label); at != std::string_view::npos) {
+            log.remove_prefix(at + label.size());
+            return std::string(log.substr(0, log.find_first_of("\n\r\x1B\"\\")));
+        }
+    }
+    return {};
+}
+
 class Look {
 public:
     Look(runner::Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop)
@@ -119,6 +131,7 @@ private:
                                               {data + "/cluster_nodes.config", k_small_file}},
                                              m_deadline, m_stop);
         m_node.life = life_of(text_of(texts[0]));
+        m_last_data = places.config.empty() ? "" : data_directory_in(text_of(texts[0]));
         if (auto const* const error = std::get_if<base::Error>(texts.data())) {
             m_node.no_log = error->what();
         }
@@ -186,6 +199,11 @@ private:
         try {
             m_node.has_data = m_node.places.doubt.empty() && offline({"test", "-d", data}).status == 0 &&
                               offline({"find", data + "/.", "-maxdepth", "0", "-empty"}).output.empty();
+            if (!m_node.has_data && m_node.no_database.empty() && !m_last_data.empty() &&
+                offline({"test", "-d", m_last_data + "/msg_stores"}).status == 0) {
+                m_node.no_database = fmt::format("it last ran with the data in {}, but its configuration names {}",
+                                                 m_last_data, data);
+            }
         } catch (base::Error const& error) {
             if (m_node.places.platform != runner::Platform::kubernetes) { // there, look_around() goes by its claim
                 m_node.no_database = error.what();
@@ -286,6 +304,7 @@ private:
     base::TimePoint m_deadline;
     base::Stop const& m_stop;
     Node m_node;
+    std::string m_last_data; ///< its data directory by its log; only on a host
 };
 
 } // namespace

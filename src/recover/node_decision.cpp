@@ -378,8 +378,9 @@ Decision step_for_node(Facts const& facts, std::string const& name, Tried const&
         !tried.started.contains(name)) {
         return Stuck{name,
                      "not running, and may have lost its data: " + node.no_database,
-                     "An empty node can damage its peers' queues. Let rmqha read its files, for example with "
-                     "--runner-sudo, and try again.\nIf you know that its data is there, start it yourself first:",
+                     "An empty node can damage its peers' queues. Check the path in its unit and rabbitmq-env.conf, "
+                     "and that rmqha may read it (--runner-sudo).\nIf you know that it will find its data, start it "
+                     "yourself, and try again:",
                      {{name, Act::start}}};
     }
     if (auto const why = why_replace(facts, node, tried); !why.empty()) {

@@ -132,6 +132,8 @@ def test_a_node_is_asked_where_its_data_is(site, version):
     survivor.run("echo 'MNESIA_BASE=$ELSEWHERE/mnesia' >/etc/rabbitmq/rabbitmq-env.conf; "
                  "mkdir -p /var/lib/rabbitmq/mnesia/rabbit@rabbit2/msg_stores")  # left from before the move
     assert "where its data is" in site.rmqha("failover recover rabbit2", exits=1).flat
+    survivor.run("echo MNESIA_BASE=/srv/rabbitmq/mistyped >/etc/rabbitmq/rabbitmq-env.conf")
+    assert f"last ran with the data in {survivor.data}" in site.rmqha("failover recover rabbit2 --yes", exits=1).flat
     assert not survivor.runs_broker()
     survivor.run("echo 'MNESIA_BASE=/srv/$(id -un)/mnesia' >/etc/rabbitmq/rabbitmq-env.conf")
     site.rmqha("failover recover rabbit2 --deadline 10m")
