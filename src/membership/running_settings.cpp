@@ -9,12 +9,14 @@
 namespace rmqha::membership {
 namespace {
 
-/// Whether the node has booted with the file as it is, and how it handles partitions.
+/// Whether the node has booted with the file as it is, and how it handles partitions. In a root of its own, it sees
+/// the file under another path.
 constexpr auto* k_booted_with = R"erl(
 Start = erlang:convert_time_unit(erlang:system_info(start_time) + erlang:time_offset(), native, second),
-Read = case file:read_file_info(_1, [{time, posix}]) of {ok, Info} -> element(6, Info) =< Start; _ -> false end,
-Known = [F || F <- rabbit_config:config_files(), unicode:characters_to_binary(F) == unicode:characters_to_binary(_1)],
-io:format("~p ~0p~n", [Read andalso Known /= [], application:get_env(rabbit, cluster_partition_handling, none)]).
+Name = unicode:characters_to_list(filename:basename(_1)),
+Read = [element(6, Info) =< Start || F <- rabbit_config:config_files(), filename:basename(F) == Name,
+                                     {ok, Info} <- [file:read_file_info(F, [{time, posix}])]],
+io:format("~p ~0p~n", [Read == [true], application:get_env(rabbit, cluster_partition_handling, none)]).
 )erl";
 
 } // namespace
