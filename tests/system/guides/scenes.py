@@ -159,7 +159,8 @@ class Incidents(Monitoring):
         self.network.hosts["rabbit2"].kill_broker()
 
     def a_setting_is_mistyped(self):
-        self.network.hosts["rabbit2"].run("echo 'heartbeet = 30' >>/etc/rabbitmq/rabbitmq.conf; ! systemctl restart rabbitmq-server")
+        self.network.hosts["rabbit2"].run("echo 'heartbeet = 30' >>/etc/rabbitmq/rabbitmq.conf\n"
+                                          "! systemctl restart rabbitmq-server")
 
     def the_power_fails(self):
         servers = [host for host in self.network.hosts.values() if host is not self.operator]

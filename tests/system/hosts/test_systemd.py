@@ -77,7 +77,8 @@ def test_a_node_is_stopped_only_if_its_unit_would_bring_it_back(site, version):
     first.run("systemctl stop rabbitmq-server")
     assert "systemctl unmask" in site.rmqha("failover recover rabbit1", exits=1).flat
     first.run("systemctl unmask rabbitmq-server; cd /etc/systemd/system; mkdir rabbitmq-server.service.d\n"
-              "printf '%s\\n' [Unit] ConditionPathExists=/srv/mounted >rabbitmq-server.service.d/needs.conf; systemctl daemon-reload")
+              "printf '%s\\n' [Unit] ConditionPathExists=/srv/mounted >rabbitmq-server.service.d/needs.conf\n"
+              "systemctl daemon-reload")
     assert "ConditionPathExists=/srv/mounted" in site.rmqha("failover recover rabbit1 --deadline 5m", exits=1).flat
     first.run("touch /srv/mounted")
     site.rmqha("failover recover rabbit1 --deadline 10m")
