@@ -176,14 +176,15 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
         }
         return decisions;
     };
-    auto const apply = [&](procedure::World& world) -> procedure::Outcome {
+    auto const apply = [&](procedure::World& world) {
         recover::QueueCheck check(world, {}); // a member that has lost its data is removed first
-        auto outcome = membership::form(cluster, wanted, world);
+        auto const formed = membership::form(cluster, wanted, world);
+        auto outcome = formed.outcome;
         auto const comparison = outcome.done() ? check.finish() : std::nullopt;
         for (auto const& change : comparison.value_or(recover::Comparison{}).changes) {
             context.console.warn(change.text);
         }
-        if (!outcome.not_restarted.empty() ||
+        if (!formed.not_restarted.empty() ||
             std::ranges::any_of(outcome.taken, [](auto const& taken) { return taken.step.code == "settings"; })) {
             context.console.note("settings of members take effect at their next start: rmqha cluster rolling-restart");
         }

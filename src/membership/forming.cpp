@@ -272,7 +272,7 @@ Formed form(Blueprint const& cluster, JoinWanted const& wanted, World const& wor
 {
     Forming forming(cluster, wanted, world);
     auto outcome = procedure::run(forming, world);
-    return {{std::move(outcome)}, forming.not_restarted()};
+    return {std::move(outcome), forming.not_restarted()};
 }
 
 std::vector<procedure::Decision> plan_form(Blueprint const& cluster, JoinWanted const& wanted, World const& world)

@@ -14,7 +14,8 @@ FormFacts look_for_form(Blueprint const& cluster, recover::Lookout& lookout, pro
 /// Asks the running nodes which settings they use, and whether they were started after those were written.
 void add_running_settings(FormFacts& facts, procedure::World const& world);
 
-struct Formed : procedure::Outcome {
+struct Formed {
+    procedure::Outcome outcome;
     std::vector<std::string> not_restarted; ///< nodes that were not seen to have booted with their settings
 };
 
