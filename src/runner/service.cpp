@@ -70,9 +70,8 @@ public:
     Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const override
     {
         auto const& service = m_settings.service;
-        auto const results = m_access.run_all(
-            node, {unit_status_command(service), unit_messages_command(service), process_list_command()}, deadline,
-            stop);
+        auto const results =
+            m_access.run_all(node, {unit_status_command(service), process_list_command()}, deadline, stop);
         auto const unit = unit_in(node, results.front());
         if (!unit) {
             return status_of_node(m_processes, node, deadline, stop);
@@ -88,7 +87,8 @@ public:
         }
         status.supervision = supervision_of(*unit, service);
         if (status.supervision && property_of(*unit, "MainPID") == "0") {
-            auto const* const messages = std::get_if<base::Finished>(&results[1]);
+            auto const journal = m_access.run_all(node, {unit_messages_command(service)}, deadline, stop).front();
+            auto const* const messages = std::get_if<base::Finished>(&journal);
             auto const state = property_of(*unit, "ActiveState");
             status.supervision->refusal = messages == nullptr ? "" : refusal_in(messages->output);
             status.supervision->is_bypassed =
