@@ -74,12 +74,12 @@ public:
 
     Node take()
     {
-        std::optional<bool> is_young;
+        std::optional<std::chrono::seconds> uptime;
         try {
             m_node.places = m_runner.places(m_node.name, m_deadline, m_stop);
             auto status = m_runner.status(m_node.name, m_deadline, m_stop);
             m_node.process = status.process;
-            is_young = status.uptime ? std::optional(*status.uptime < k_early_boot) : std::nullopt;
+            uptime = status.uptime;
             m_node.supervision = std::move(status.supervision);
             m_node.container = std::move(status.container);
         } catch (base::Error const& error) {
@@ -94,19 +94,11 @@ public:
             m_node.output = runner::read_startup_output(m_runner, m_node.name, m_node.places, m_deadline, m_stop);
             m_node.last_words = runner::last_words_in(m_node.output);
         }
-        // The broker's tools take a second of processor time each: a node that boots is not asked all the time.
-        auto& state = m_node.life.state;
         if (m_node.process == ProcessState::stopped) {
-            look_behind(state);
+            look_behind(m_node.life.state);
         }
-        bool const has_started = is_young == false && !supervision.starting; // its log may leave out the end of a boot
-        if (m_node.process == ProcessState::running && !m_node.serves && (state != Life::State::boots || has_started)) {
-            if (state != Life::State::serves && state != Life::State::boots) { // an old tale: it runs, and logs elsewhere since, or less
-                state = Life::State::unknown;
-            }
-            if (!supervision.starting || is_young != true) {
-                ask();
-            }
+        if (m_node.process == ProcessState::running && !m_node.serves) {
+            ask_unless_booting(uptime);
         }
         if (m_node.process == ProcessState::running && m_node.members.empty() && !m_node.gave_up.empty()) {
             ask_khepri_for_members();
@@ -118,6 +110,25 @@ public:
     }
 
 private:
+    /// The broker's tools take a second of processor time each: a node that boots is not asked all the time.
+    void ask_unless_booting(std::optional<std::chrono::seconds> uptime)
+    {
+        bool const is_starting = m_node.supervision && m_node.supervision->starting;
+        auto& state = m_node.life.state;
+        if (state == Life::State::boots) {
+            if (!is_starting && uptime && *uptime >= k_early_boot) { // its log may leave out the end of a boot
+                ask();
+            }
+            return;
+        }
+        if (state != Life::State::serves) { // an old tale: it runs, and logs elsewhere since, or less
+            state = Life::State::unknown;
+        }
+        if (!is_starting || !uptime || *uptime >= k_early_boot) {
+            ask();
+        }
+    }
+
     void read_files()
     {
         auto const& places = m_node.places;
