@@ -72,7 +72,7 @@ void warn_unless_enabled(Context& context, runner::Runner& runner, std::string c
     try {
         unit = runner.status(node, context.clock.now() + std::chrono::minutes(1), context.stop).supervision;
     } catch (Error const& error) { // it has joined all the same
-        context.console.warn(fmt::format("cannot tell whether the node starts when its host boots: {}", error.what()));
+        context.console.warn(fmt::format("cannot check whether the node starts when its host boots: {}", error.what()));
     }
     if (unit && unit->autostart && !unit->autostart->enabled) {
         context.console.warn(fmt::format("{} does not start when its host boots. To change that: {}", node,

@@ -173,7 +173,7 @@ Places HostPlaces::read_configuration(std::string const& node, base::TimePoint d
     auto const variable = [&](char const* name, std::string const& otherwise) {
         auto const value = environment.value_of(name);
         if (!value && std::string_view(name).starts_with("MNESIA")) {
-            places.doubt = fmt::format("cannot tell from {} where its data is", files.back());
+            places.doubt = fmt::format("{} does not show where its data is", files.back());
         }
         return value.value_or("").empty() ? otherwise : *value;
     };
