@@ -157,7 +157,7 @@ private:
         bool const is_usable = name.find("$(") == std::string::npos && name.find('@') != std::string::npos;
         config::Node node{.host = fmt::format("{}.{}.{}", pod, text_at(*m_set, "/spec/serviceName"), name_space()),
                           .port = port({"amqp"}, k_amqps),
-                          .management_port = port({"management", "stats", "http-stats"}, {"management-tls"}),
+                          .management_port = port({"management", "mgmt", "stats", "http-stats"}, {"management-tls"}),
                           .prometheus_port = port({"prometheus", "metrics"}, {"prometheus-tls"}),
                           .name = is_usable ? name : ""};
         if (node.host.find("..") != std::string::npos) { // it has no service

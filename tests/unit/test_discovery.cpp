@@ -57,6 +57,14 @@ TEST_CASE("Bitnami's cluster is found by the name of its release")
     CHECK(cluster.access.contains("runner.home"));
 }
 
+TEST_CASE("a management port called mgmt is found")
+{
+    std::string const sets = R"({"items": [{"metadata": {"name": "mq"}, "spec": {"template": {"spec": {"containers":
+        [{"name": "rabbitmq", "ports": [{"name": "mgmt", "containerPort": 8080}]}]}}}}]})";
+    auto const tool = tool_with({{"current-context", "lab"}, {"statefulsets", sets}});
+    CHECK(discovery::find_in_kubernetes({}, tool).nodes.at(0).management_port == 8080);
+}
+
 TEST_CASE("Bitnami's image has the usual variables for its login, unless its own are set")
 {
     auto const login = [](std::string const& more) {
