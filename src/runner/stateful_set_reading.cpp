@@ -31,6 +31,14 @@ seconds age_at(json const& object, char const* path, Instant now)
     return std::chrono::floor<seconds>(now - base::parse_time(text_at(object, path)).value_or(now));
 }
 
+/// The Cluster Operator asks the management API; its releases 2.19.2 to 2.21 evaluate the function behind that.
+bool needs_target_size(json const& probe)
+{
+    auto text = base::json_text(probe);
+    std::ranges::replace(text, '_', '-');
+    return text.find("reached-target-cluster-size") != std::string::npos;
+}
+
 /// Listeners open, and RabbitMQ counts as running, only when the node has booted. The ports of epmd and of the
 /// distribution are open before, and `ping` answers then.
 bool needs_booted_node(json const& probe)
@@ -39,7 +47,7 @@ bool needs_booted_node(json const& probe)
     constexpr std::array k_early_ports{"4369", "25672", "\"epmd\"", "\"dist\"", "\"clustering\"", "\"cluster-rpc\""};
     auto const command = base::json_text(part_at(probe, "/exec/command"));
     constexpr std::array k_late_checks{"check_", "status", "await_", "curl", "wget", "health"};
-    return probe.contains("httpGet") ||
+    return probe.contains("httpGet") || needs_target_size(probe) ||
            (!port.is_null() && std::ranges::count(k_early_ports, base::json_text(port)) == 0) ||
            std::ranges::any_of(k_late_checks, [&](auto check) { return command.find(check) != std::string::npos; });
 }
@@ -191,9 +199,7 @@ StatefulSet read_stateful_set(SetListing const& listing, PodLayout const& layout
                     .is_ordered = text_at(described, "/spec/podManagementPolicy") != "Parallel",
                     .readiness_needs_peers = needs_booted_node(part_at(container, "/readinessProbe")) ||
                                              needs_booted_node(part_at(container, "/startupProbe")),
-                    .startup_needs_all =
-                        base::json_text(part_at(container, "/startupProbe")).find("reached-target-cluster-size") !=
-                        std::string::npos,
+                    .startup_needs_all = needs_target_size(part_at(container, "/startupProbe")),
                     .hook_needs_peers = hook.find("await_online_") != std::string::npos,
                     .helm_release = text_at(described, "/metadata/annotations/meta.helm.sh~1release-name"),
                     .config_maps = config_maps_in(part_at(pod, "/spec/volumes"))};

@@ -40,3 +40,17 @@ TEST_CASE("a StatefulSet is read with its pods, claims and Services", "[runner]"
     REQUIRE(set.services.size() == 1);
     CHECK(set.services[0].name == "mq");
 }
+
+TEST_CASE("the Operator's startup probe is known in both its spellings", "[runner]")
+{
+    auto const probe =
+        GENERATE(as<std::string>{}, R"({"httpGet": {"path": "/api/health/checks/reached-target-cluster-size"}})",
+                 R"({"exec": {"command": ["rabbitmqctl", "eval", "rabbit_nodes:reached_target_cluster_size()."]}})");
+    auto const set = runner::read_stateful_set(
+        {.set = R"({"spec": {"template": {"spec": {"containers": [{"name": "c", "startupProbe": )" + probe + "}]}}}}",
+         .pods = "",
+         .others = "",
+         .now = {}},
+        {});
+    CHECK((set.startup_needs_all && set.readiness_needs_peers));
+}
