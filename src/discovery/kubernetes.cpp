@@ -2,13 +2,13 @@
 #include "base/error.hpp"
 #include "base/shell.hpp"
 #include "discovery/reading.hpp"
+#include "runner/kubernetes_json.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
 
 namespace rmqha::discovery {
 
@@ -82,25 +82,9 @@ public:
         return nodes;
     }
 
-    /// With $(NAME) replaced as Kubernetes does it in `pod`; empty if it is not set, or comes from a secret.
     std::string variable(std::string const& wanted, std::string const& pod) const
     {
-        std::map<std::string, std::string> known;
-        for (auto const& entry : at(*m_container, "/env")) {
-            auto const field = text_at(entry, "/valueFrom/fieldRef/fieldPath");
-            auto value = field == "metadata.name"        ? pod
-                         : field == "metadata.namespace" ? name_space()
-                                                         : text_at(entry, "/value");
-            for (auto const& [name, text] : known) {
-                auto const reference = fmt::format("$({})", name);
-                for (auto i = value.find(reference); i != std::string::npos;
-                     i = value.find(reference, i + text.size())) {
-                    value.replace(i, reference.size(), text);
-                }
-            }
-            known[text_at(entry, "/name")] = value;
-        }
-        return known[wanted];
+        return runner::variable_of(*m_container, wanted, {pod, name_space()});
     }
 
     /// The name and key of the secret that a variable comes from; empty if it does not.

@@ -26,8 +26,7 @@ Facts collect(runner::Runner& runner, std::vector<std::string> const& nodes, Dep
             if (&node == nodes.data()) {
                 facts.set = runner.stateful_set(node, deadline, stop);
             }
-            if (auto member =
-                    facts.set ? facts.set->member(runner.places(node, deadline, stop).pod) : runner::SetMember{};
+            if (auto member = facts.set ? facts.set->member(runner.pod(node)) : runner::SetMember{};
                 member.ordinal >= 0) {
                 facts.members.emplace(node, std::move(member));
             }

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
 #include <stdexcept>
 
 namespace rmqha::runner {
@@ -60,7 +59,7 @@ public:
     Inspection inspection_of(std::string const& node, std::string_view output) const override
     {
         try {
-            return read(base::parsed_json<nlohmann::json>(output).at(0));
+            return read(node, base::parsed_json<nlohmann::json>(output).at(0));
         } catch (nlohmann::json::exception const&) {
             throw Error(ExitCode::unavailable, fmt::format("{}: cannot read the output of docker inspect", node));
         }
@@ -90,20 +89,28 @@ public:
     }
 
 private:
+    /// Empty if it is not set.
+    static std::string variable_in(nlohmann::json const& described, std::string const& name)
+    {
+        for (auto const& one : part_at(described, "/Config/Env")) {
+            if (auto const text = text_at(one, ""); text.starts_with(name + "=")) {
+                return text.substr(name.size() + 1);
+            }
+        }
+        return {};
+    }
+
     /// Without --hostname, it is the beginning of the container's ID. Bitnami's image names its node rabbit@localhost.
     static std::string random_host_name(nlohmann::json const& described)
     {
         constexpr std::size_t k_short_id = 12;
         auto const name = text_at(described, "/Config/Hostname");
-        bool const is_node_named = std::ranges::any_of(part_at(described, "/Config/Env"), [](auto const& one) {
-            auto const variable = text_at(one, "");
-            return variable == "BITNAMI_APP_NAME=rabbitmq" ||
-                   (variable.starts_with("RABBITMQ_NODENAME=") && variable.find('@') != std::string::npos);
-        });
+        bool const is_node_named = variable_in(described, "BITNAMI_APP_NAME") == "rabbitmq" ||
+                                   variable_in(described, "RABBITMQ_NODENAME").find('@') != std::string::npos;
         return name.size() == k_short_id && text_at(described, "/Id").starts_with(name) && !is_node_named ? name : "";
     }
 
-    Inspection read(nlohmann::json const& described) const
+    Inspection read(std::string const& node, nlohmann::json const& described) const
     {
         auto const& state = described.at("State");
         auto const status = state.at("Status").get<std::string>();
@@ -126,10 +133,12 @@ private:
             found.container->memory_limit = limit;
         }
         found.container->random_host_name = random_host_name(described);
+        found.data = data_directory(m_names.home + "/mnesia/" + node,
+                                    [&](auto const& name) { return variable_in(described, name); });
         for (auto const& mount : described.value("Mounts", nlohmann::json::array())) {
             auto const place = mount.value("Destination", "?");
             // In Bitnami's image, the directory in the home is a link to the volume.
-            if (is_within(m_names.home + "/mnesia", place) ||
+            if (is_within(found.data, place) ||
                 (m_names.home.starts_with("/opt/bitnami/") && is_within("/bitnami/rabbitmq/mnesia", place))) {
                 found.offline_image = described.at("Image").get<std::string>();
             }

@@ -70,7 +70,10 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout)
     }
     // By its name: the kubelet sorts these, so a sidecar may come first.
     auto const& status = item_named(part_at(pod, "/status/containerStatuses"), name);
-    auto const& volume = item_named(part_at(pod, "/spec/volumes"), volume_at(container, layout.data));
+    auto const data = data_directory(layout.data, [&](auto const& variable) {
+        return variable_of(container, variable, {text_at(pod, "/metadata/name"), text_at(pod, "/metadata/namespace")});
+    });
+    auto const& volume = item_named(part_at(pod, "/spec/volumes"), volume_at(container, data));
     auto const& count = part_at(status, "/restartCount");
     auto const restarts = count.is_number_unsigned() ? count.get<unsigned>() : 0U;
     bool const running = !part_at(status, "/state/running").is_null();
@@ -99,7 +102,8 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout)
                               .started = !deleted && (running || has_exited),
                               .terminating = deleted,
                               // While it waits for its restart, the current log is that of its last run.
-                              .has_previous_log = restarts > 0 && (running || exited)},
+                              .has_previous_log = restarts > 0 && (running || exited),
+                              .data = data},
                .claim = text_at(volume, "/persistentVolumeClaim/claimName")};
 }
 

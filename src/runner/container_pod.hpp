@@ -14,7 +14,7 @@ struct Pod {
 
 struct PodLayout {
     std::string container; ///< the broker's; empty: the one that kubectl takes by default
-    std::string data;      ///< the directory of the node's data in it
+    std::string data;      ///< the directory of the node's data in it, unless its variables name another
 };
 
 /// Reads the output of `kubectl get pod -o json`. Nothing if that is no pod, or has no such container. Pure.

@@ -130,11 +130,17 @@ public:
 
     std::string cookie_file(std::string const& node) const override { return places_of(node).cookie; }
 
-    Places places(std::string const& node, base::TimePoint /*deadline*/, base::Stop const& /*stop*/) override
+    std::string pod(std::string const& node) const override { return m_tool->pod_of(node); }
+
+    Places places(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
-        return places_of(node);
+        auto const now = inspect(node, deadline, stop);
+        auto places = places_of(node);
+        places.data = now.data.empty() ? places.data : now.data;
+        return places;
     }
 
+    /// As far as they are known without asking.
     Places places_of(std::string const& node) const
     {
         bool const is_output = m_containers.log_folder.empty();
@@ -144,8 +150,7 @@ public:
                 .cookie = m_containers.home + "/.erlang.cookie",
                 .platform = platform(node),
                 .log_is_output = is_output,
-                .status_command = typed(m_tool->status(node)),
-                .pod = m_tool->pod_of(node)};
+                .status_command = typed(m_tool->status(node))};
     }
 
     std::unique_ptr<Stream> read(std::string const& node, std::string const& path, std::uint64_t most) override
@@ -292,8 +297,8 @@ private:
             return parts;
         }
         auto const job = job_of(in_english(tail_of(path, most)));
-        bool const offline =
-            now.process != ProcessState::running && !now.offline_image.empty() && is_within(path, m_containers.home);
+        bool const offline = now.process != ProcessState::running && !now.offline_image.empty() &&
+                             (is_within(path, m_containers.home) || path.starts_with(now.data));
         return {
             {own_command(offline ? m_tool->offline(node, job, now.offline_image) : m_tool->exec(node, job)), checked}};
     }

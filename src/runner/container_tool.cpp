@@ -60,6 +60,13 @@ std::optional<Error> ContainerTool::error_by(std::string const& node, base::Fini
     return std::nullopt;
 }
 
+std::string data_directory(std::string const& usual, std::function<std::string(std::string const&)> const& variable)
+{
+    auto const own = variable("RABBITMQ_MNESIA_DIR");
+    auto const base = variable("RABBITMQ_MNESIA_BASE");
+    return own.starts_with('/') ? own : base.starts_with('/') ? base + usual.substr(usual.rfind('/')) : usual;
+}
+
 std::string exit_text(int code)
 {
     return code == 0 ? "" : "exit status " + std::to_string(code);

@@ -21,6 +21,7 @@ struct Inspection {
     bool started = false;          ///< its pod is past its init containers, and is not being deleted
     bool terminating = false;      ///< its pod has been deleted, and is not gone yet
     bool has_previous_log = false; ///< of an earlier run, which ContainerTool::logs() leaves out
+    std::string data{};            ///< the node's data directory; empty while there is no pod
     std::string offline_image{};   ///< for ContainerTool::offline(); empty: the node's home is on no volume
 };
 
@@ -85,6 +86,9 @@ protected:
 
 std::unique_ptr<ContainerTool> make_docker_tool(Containers const& containers);
 std::unique_ptr<ContainerTool> make_kubectl_tool(Containers const& containers);
+
+/// The `usual` one, unless the variables of the node's container name another. Pure.
+std::string data_directory(std::string const& usual, std::function<std::string(std::string const&)> const& variable);
 
 /// For Supervision::result.
 std::string exit_text(int code);

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <map>
 
 namespace rmqha::runner {
 
@@ -34,6 +35,25 @@ nlohmann::json const& container_in(nlohmann::json const& pod, std::string const&
     return item_named(part_at(pod, "/spec/containers"), !name.empty()        ? name
                                                         : !annotated.empty() ? annotated
                                                                              : text_at(pod, "/spec/containers/0/name"));
+}
+
+std::string variable_of(nlohmann::json const& container, std::string const& wanted, PodName const& pod)
+{
+    std::map<std::string, std::string> known;
+    for (auto const& entry : part_at(container, "/env")) {
+        auto const field = text_at(entry, "/valueFrom/fieldRef/fieldPath");
+        auto value = field == "metadata.name"        ? pod.name
+                     : field == "metadata.namespace" ? pod.name_space
+                                                     : text_at(entry, "/value");
+        for (auto const& [name, text] : known) {
+            auto const reference = "$(" + name + ")";
+            for (auto i = value.find(reference); i != std::string::npos; i = value.find(reference, i + text.size())) {
+                value.replace(i, reference.size(), text);
+            }
+        }
+        known[text_at(entry, "/name")] = value;
+    }
+    return known[wanted];
 }
 
 std::string volume_at(nlohmann::json const& container, std::string const& path)

@@ -1,11 +1,10 @@
 #pragma once
 
-// Internal to src/runner.
-
 #include <nlohmann/json_fwd.hpp>
 
 #include <string>
 
+/// Reading what `kubectl get -o json` prints.
 namespace rmqha::runner {
 
 /// The value at a JSON pointer such as "/spec/replicas"; null if there is none.
@@ -17,6 +16,13 @@ nlohmann::json const& item_named(nlohmann::json const& list, std::string const& 
 /// Of a pod or its template: the one with this name or, without a name, the one that kubectl exec takes. Null if there
 /// is none.
 nlohmann::json const& container_in(nlohmann::json const& pod, std::string const& name);
+struct PodName {
+    std::string name;
+    std::string name_space;
+};
+/// Of the container in that pod, with $(NAME) replaced as Kubernetes does it. Empty if it is not set, or comes from a
+/// Secret or ConfigMap.
+std::string variable_of(nlohmann::json const& container, std::string const& wanted, PodName const& pod);
 /// The name of the volume that holds `path` in the container; empty if that lies in its own file system.
 std::string volume_at(nlohmann::json const& container, std::string const& path);
 

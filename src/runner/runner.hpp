@@ -52,7 +52,6 @@ struct Places {
     /// with the container or pod: even if it begins with a start of the node, the node may have run before.
     bool log_is_output = false;
     std::string status_command = {}; ///< shows how its service, container or pod is doing
-    std::string pod = {};            ///< its name; empty on other platforms
 
     // Only on a host:
     std::string config = {};       ///< its rabbitmq.conf
@@ -153,6 +152,8 @@ public:
     }
 
     virtual Platform platform(std::string const& /*node*/) const { return Platform::host; }
+    /// Its name; empty on other platforms.
+    virtual std::string pod(std::string const& /*node*/) const { return {}; }
     /// As in places(), but nothing is asked.
     virtual std::string cookie_file(std::string const& node) const = 0;
     virtual Places places(std::string const& node, base::TimePoint deadline, base::Stop const& stop) = 0;

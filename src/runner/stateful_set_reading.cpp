@@ -208,8 +208,9 @@ StatefulSet read_stateful_set(SetListing const& listing, PodLayout const& layout
             set.operator_cluster = text_at(owner, "/name");
         }
     }
+    auto const data = data_directory(layout.data, [&](auto const& name) { return variable_of(container, name, {}); });
     for (auto const& claim : part_at(described, "/spec/volumeClaimTemplates")) {
-        if (auto const name = text_at(claim, "/metadata/name"); name == volume_at(container, layout.data)) {
+        if (auto const name = text_at(claim, "/metadata/name"); name == volume_at(container, data)) {
             set.claim_template = name;
         }
     }

@@ -86,6 +86,7 @@ public:
     {
         return runner()->status(k_pod_node, deadline(), m_stop).supervision.value();
     }
+    runner::Places places() const { return runner()->places(k_pod_node, deadline(), m_stop); }
     std::unique_ptr<runner::Runner> runner() const { return runner::make_container_runner(m_containers); }
 
 private:
@@ -243,7 +244,7 @@ TEST_CASE("the context of docker or kubectl is named in every command", "[runner
         for (std::string call; std::getline(calls, call); ++count) {
             CHECK_THAT(call, Contains("[--context][staging]"));
         }
-        CHECK(count == (tool == Containers::Tool::docker ? 5 : 6));
+        CHECK(count == (tool == Containers::Tool::docker ? 6 : 7));
     }
 }
 
@@ -292,6 +293,20 @@ TEST_CASE("a container's memory limit is read, and a host name that Docker has m
     CHECK(
         with(R"("Hostname": "0123456789ab", "Env": ["RABBITMQ_NODENAME=rabbit@localhost"])").random_host_name.empty());
     CHECK(with("").memory_limit == 4096U);
+}
+
+TEST_CASE("a container's variables say where its data is, and so which claim has it", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl, .home = "/opt/bitnami/rabbitmq/.rabbitmq"});
+    pod.describe(PodText{.spec = R"j("env": [{"name": "N", "value": "rabbit@x"},
+                                     {"name": "RABBITMQ_MNESIA_DIR", "value": "/var/lib/rabbitmq/mnesia/$(N)"}])j"}
+                     .json());
+    CHECK(pod.places().data == "/var/lib/rabbitmq/mnesia/rabbit@x");
+    CHECK_THAT(pod.container().discard_data.at(0), Contains("delete pvc data-mq-0"));
+
+    StandIn const docker({.tool = Containers::Tool::docker});
+    docker.describe(docker_state("running", R"("Config": {"Env": ["RABBITMQ_MNESIA_BASE=/data"]})"));
+    CHECK(docker.places().data == "/data/" + k_pod_node);
 }
 
 TEST_CASE("without the right to read it, the StatefulSet is a gap", "[runner]")
@@ -364,6 +379,7 @@ TEST_CASE("a node in a container logs to its standard output, unless it has a fo
     docker.read("/var/lib/rabbitmq/.erlang.cookie", UINT64_MAX);
     CHECK(docker.calls().ends_with("docker[exec][mq-0][env][LC_ALL=C][cat][--][/var/lib/rabbitmq/.erlang.cookie]\n"));
     StandIn const folder({.tool = Containers::Tool::docker, .log_folder = "/logs"});
+    folder.describe(docker_state("running"));
     CHECK(folder.runner()->places(k_pod_node, base::k_never, base::Stop()).log ==
           "/logs/rabbit@mq-0.mq-nodes.prod.log");
 }
