@@ -91,8 +91,10 @@ public:
             log->problem = error;
             return {input_of(m_node + ".log", log)};
         }
-        if (m_places.log_is_output) {
-            auto input = input_of(m_places.log, joined({file({m_places.log, m_extent.bytes})}));
+        if (m_places.platform != runner::Platform::host) {
+            m_files = m_places.log_is_output ? std::vector<LogFile>{} : files_in(output_of(listing_command(m_places)));
+            auto input = m_places.log_is_output ? input_of(m_places.log, joined({file({m_places.log, m_extent.bytes})}))
+                                                : from_files();
             input.container = {.status_command = m_places.status_command};
             return {input};
         }

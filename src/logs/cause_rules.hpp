@@ -28,7 +28,7 @@ struct Case {
     bool unrest(Time first, Time last) const;
     /// There was unrest all through the episode, not only at its beginning or its end.
     bool unrest_throughout(Episode const& episode) const;
-    /// The container whose output the node's log is; null on a host, and when the logs are files.
+    /// The container that the node's log comes from; null on a host, and when the user has named the files.
     ContainerInfo const* container_of(std::string const& node) const;
     /// The version that the node started last; if its log does not say, that of another node; else empty. Remedies
     /// depend on it.

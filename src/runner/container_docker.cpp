@@ -126,6 +126,9 @@ private:
                                                     .backing_off = status == "restarting",
                                                     .out_of_memory = state.value("OOMKilled", false)},
                          .started = true};
+        if (found.process == ProcessState::running) {
+            found.uptime = age_at(state, "/StartedAt", std::chrono::system_clock::now());
+        }
         if (described.value("/HostConfig/AutoRemove"_json_pointer, false)) {
             found.container->lost_on_stop = "its container was started with --rm, and is deleted when it stops";
         }

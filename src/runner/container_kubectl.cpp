@@ -64,7 +64,8 @@ public:
         if (output.empty()) {
             return {};
         }
-        auto found = read_pod(output, {.container = container(node), .data = m_names.home + "/mnesia/" + node});
+        auto found = read_pod(output, {.container = container(node), .data = m_names.home + "/mnesia/" + node},
+                              std::chrono::system_clock::now());
         if (!found) {
             throw Error(ExitCode::unavailable,
                         fmt::format("{}: kubectl does not show its container in the pod {}", node, pod(node)),

@@ -57,7 +57,7 @@ std::string loss_by_deleting(PodJson const& pod, PodJson const& volume)
 
 } // namespace
 
-std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout)
+std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout, std::chrono::system_clock::time_point now)
 {
     auto const pod = base::parsed_json<PodJson>(json);
     if (!pod.is_object()) {
@@ -99,6 +99,7 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout)
                                                      .lost_on_stop = loss_by_deleting(pod, volume),
                                                      .memory_limit = memory_limit_of(container)},
                               .supervision = supervision,
+                              .uptime = age_at(status, "/state/running/startedAt", now),
                               .started = !deleted && (running || has_exited),
                               .terminating = deleted,
                               // While it waits for its restart, the current log is that of its last run.

@@ -18,6 +18,6 @@ struct PodLayout {
 };
 
 /// Reads the output of `kubectl get pod -o json`. Nothing if that is no pod, or has no such container. Pure.
-std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout);
+std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout, std::chrono::system_clock::time_point now);
 
 } // namespace rmqha::runner

@@ -4,6 +4,7 @@
 #include "runner/command_stream.hpp"
 #include "runner/container_tool.hpp"
 #include "runner/make.hpp"
+#include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
 
@@ -11,6 +12,8 @@
 
 #include <deque>
 #include <functional>
+#include <map>
+#include <mutex>
 
 namespace rmqha::runner {
 
@@ -102,7 +105,8 @@ public:
     Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
         auto const now = inspect(node, deadline, stop);
-        return {.process = now.process, .supervision = now.supervision, .container = now.container};
+        return {
+            .process = now.process, .supervision = now.supervision, .container = now.container, .uptime = now.uptime};
     }
 
     std::optional<Container> container(std::string const& node, base::TimePoint deadline,
@@ -137,6 +141,13 @@ public:
         auto const now = inspect(node, deadline, stop);
         auto places = places_of(node);
         places.data = now.data.empty() ? places.data : now.data;
+        // The file of a container that does not run cannot be read, but its output says why its start has failed.
+        if (places.log_is_output && now.process == ProcessState::running) {
+            if (auto file = log_file_of(node, now.supervision->run, deadline, stop); !file.empty()) {
+                places.log = std::move(file);
+                places.log_is_output = false;
+            }
+        }
         return places;
     }
 
@@ -250,6 +261,24 @@ private:
         return m_tool->inspection_of(node, run_tool(m_tool->inspect(node, {}), node, deadline, stop));
     }
 
+    /// Empty if the node logs to its output. Where a chart mounts its own /etc/rabbitmq, it does not.
+    std::string log_file_of(std::string const& node, std::string const& run, base::TimePoint deadline,
+                            base::Stop const& stop)
+    {
+        constexpr std::uint64_t k_since_banner = 50'000;
+        if (std::lock_guard const lock(m_mutex); m_log_files.contains({node, run})) {
+            return m_log_files.at({node, run});
+        }
+        try {
+            auto const file =
+                log_file_in(run_tool(m_tool->logs(node, k_since_banner, Log::current), node, deadline, stop));
+            std::lock_guard const lock(m_mutex);
+            return file ? m_log_files[{node, run}] = *file : "";
+        } catch (Error const&) { // reading the log will say why
+            return {};
+        }
+    }
+
     void await(std::string const& node, char const* otherwise, base::TimePoint deadline, base::Stop const& stop,
                std::function<bool(Inspection const&)> const& reached)
     {
@@ -307,6 +336,8 @@ private:
     bool const m_pods;
     std::unique_ptr<ContainerTool> const m_tool;
     base::SystemClock m_clock;
+    std::mutex m_mutex;
+    std::map<std::pair<std::string, std::string>, std::string> m_log_files; ///< by node and run
 };
 
 } // namespace

@@ -18,11 +18,12 @@ struct Inspection {
     ProcessState process = ProcessState::stopped;
     std::optional<Container> container{}; ///< nothing: there is no such pod just now
     std::optional<Supervision> supervision{};
-    bool started = false;          ///< its pod is past its init containers, and is not being deleted
-    bool terminating = false;      ///< its pod has been deleted, and is not gone yet
-    bool has_previous_log = false; ///< of an earlier run, which ContainerTool::logs() leaves out
-    std::string data{};            ///< the node's data directory; empty while there is no pod
-    std::string offline_image{};   ///< for ContainerTool::offline(); empty: the node's home is on no volume
+    std::optional<std::chrono::seconds> uptime{}; ///< of the running container, by this host's clock
+    bool started = false;                         ///< its pod is past its init containers, and is not being deleted
+    bool terminating = false;                     ///< its pod has been deleted, and is not gone yet
+    bool has_previous_log = false;                ///< of an earlier run, which ContainerTool::logs() leaves out
+    std::string data{};                           ///< the node's data directory; empty while there is no pod
+    std::string offline_image{}; ///< for ContainerTool::offline(); empty: the node's home is on no volume
 };
 
 /// The command lines of docker or kubectl for a node that runs in a container or pod, and what their answers mean.

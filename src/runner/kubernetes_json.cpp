@@ -1,5 +1,6 @@
 #include "runner/kubernetes_json.hpp"
 
+#include "base/units.hpp"
 #include "runner/container_tool.hpp"
 
 #include <nlohmann/json.hpp>
@@ -20,6 +21,19 @@ std::string text_at(nlohmann::json const& object, char const* path)
 {
     auto const& part = part_at(object, path);
     return part.is_string() ? part.get<std::string>() : "";
+}
+
+std::optional<std::chrono::seconds> age_at(nlohmann::json const& object, char const* path,
+                                           std::chrono::system_clock::time_point now)
+{
+    auto const time = base::parse_time(text_at(object, path));
+    return time ? std::optional(std::chrono::floor<std::chrono::seconds>(now - *time)) : std::nullopt;
+}
+
+int number_at(nlohmann::json const& object, char const* path, int otherwise)
+{
+    auto const& part = part_at(object, path);
+    return part.is_number_integer() ? part.get<int>() : otherwise;
 }
 
 nlohmann::json const& item_named(nlohmann::json const& list, std::string const& name)

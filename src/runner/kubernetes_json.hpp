@@ -2,6 +2,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <chrono>
+#include <optional>
 #include <string>
 
 /// Reading what `kubectl get -o json` prints.
@@ -11,6 +13,10 @@ namespace rmqha::runner {
 nlohmann::json const& part_at(nlohmann::json const& object, char const* path);
 /// Empty if there is no text there.
 std::string text_at(nlohmann::json const& object, char const* path);
+/// The time since the one that stands there; nothing if none does.
+std::optional<std::chrono::seconds> age_at(nlohmann::json const& object, char const* path,
+                                           std::chrono::system_clock::time_point now);
+int number_at(nlohmann::json const& object, char const* path, int otherwise);
 /// The item of the list that has this name; null if there is none.
 nlohmann::json const& item_named(nlohmann::json const& list, std::string const& name);
 /// Of a pod or its template: the one with this name or, without a name, the one that kubectl exec takes. Null if there

@@ -35,7 +35,7 @@ struct Containers {
     std::string pod{};        ///< for kubectl
     std::string name_space{}; ///< of the pods; empty: that of kubectl's own configuration
     std::string context{};    ///< of docker or kubectl; empty: the tool's current one
-    std::string log_folder{}; ///< in the container; empty: the node logs to its standard output
+    std::string log_folder{}; ///< in the container; empty: where the node's start banner says
     std::string home = "/var/lib/rabbitmq";
     bool sudo = false; ///< run the tool by sudo, on this host
 };

@@ -105,6 +105,27 @@ std::string last_words_in(std::string const& output)
     return failure.empty() ? final_lines(output) : failure;
 }
 
+std::optional<std::string> log_file_in(std::string_view output)
+{
+    constexpr std::string_view k_label = "\n  Logs: ";
+    auto const banner = output.rfind(k_label);
+    output.remove_prefix(banner == std::string_view::npos ? 0 : banner + k_label.size());
+    if (output.find("[info]") != std::string_view::npos || output.find(R"("info")") != std::string_view::npos) {
+        return "";
+    }
+    if (banner == std::string_view::npos) {
+        return std::nullopt;
+    }
+    std::istringstream destinations(std::string(output.substr(0, output.find("Config file"))));
+    for (std::string line; std::getline(destinations >> std::ws, line);) {
+        line.erase(line.find_last_not_of('\r') + 1);
+        if (line.starts_with('/') && !line.ends_with("_upgrade.log")) {
+            return line;
+        }
+    }
+    return "";
+}
+
 std::string read_startup_output(Runner& runner, std::string const& node, Places const& places, base::TimePoint deadline,
                                 base::Stop const& stop)
 {

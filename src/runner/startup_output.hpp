@@ -19,4 +19,8 @@ std::string last_run_in(std::string const& output);
 /// The report of a failed boot, or else the last few lines. Pure.
 std::string last_words_in(std::string const& output);
 
+/// The file that the last start banner in a container's output names as the log. Empty if the output is the log itself;
+/// nothing if it does not show that yet. Pure.
+std::optional<std::string> log_file_in(std::string_view output);
+
 } // namespace rmqha::runner

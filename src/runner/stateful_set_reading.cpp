@@ -20,17 +20,6 @@ using Instant = std::chrono::system_clock::time_point;
 
 constexpr auto* k_pod_name_label = "statefulset.kubernetes.io/pod-name";
 
-int number_at(json const& object, char const* path, int otherwise)
-{
-    auto const& part = part_at(object, path);
-    return part.is_number_integer() ? part.get<int>() : otherwise;
-}
-
-seconds age_at(json const& object, char const* path, Instant now)
-{
-    return std::chrono::floor<seconds>(now - base::parse_time(text_at(object, path)).value_or(now));
-}
-
 /// The Cluster Operator asks the management API; its releases 2.19.2 to 2.21 evaluate the function behind that.
 bool needs_target_size(json const& probe)
 {
@@ -95,7 +84,7 @@ void read_member_pod(SetMember& member, json const& pod, Instant now)
     for (auto const& condition : part_at(pod, "/status/conditions")) {
         if (text_at(condition, "/type") == "Ready" && text_at(condition, "/status") == "True") {
             is_ready = true;
-            member.ready_for = age_at(condition, "/lastTransitionTime", now);
+            member.ready_for = age_at(condition, "/lastTransitionTime", now).value_or(seconds());
         }
     }
     member.state = !text_at(pod, "/metadata/deletionTimestamp").empty() ? terminating
@@ -103,7 +92,7 @@ void read_member_pod(SetMember& member, json const& pod, Instant now)
                    : text_at(pod, "/status/phase") == "Running"         ? starting
                                                                         : pending;
     if (member.state == terminating) { // the timestamp is the end of the grace period
-        member.terminating_for = age_at(pod, "/metadata/deletionTimestamp", now) +
+        member.terminating_for = age_at(pod, "/metadata/deletionTimestamp", now).value_or(seconds()) +
                                  seconds(number_at(pod, "/metadata/deletionGracePeriodSeconds", 0));
     } else if (member.state == pending) {
         member.blocked_by = what_blocks(pod);

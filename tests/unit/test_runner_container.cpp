@@ -244,7 +244,7 @@ TEST_CASE("the context of docker or kubectl is named in every command", "[runner
         for (std::string call; std::getline(calls, call); ++count) {
             CHECK_THAT(call, Contains("[--context][staging]"));
         }
-        CHECK(count == (tool == Containers::Tool::docker ? 6 : 7));
+        CHECK(count == (tool == Containers::Tool::docker ? 7 : 8));
     }
 }
 
@@ -382,6 +382,25 @@ TEST_CASE("a node in a container logs to its standard output, unless it has a fo
     folder.describe(docker_state("running"));
     CHECK(folder.runner()->places(k_pod_node, base::k_never, base::Stop()).log ==
           "/logs/rabbit@mq-0.mq-nodes.prod.log");
+}
+
+TEST_CASE("a running container logs to the file that its banner names, unless its output has the log", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl});
+    std::string const banner =
+        "\n  Logs: /log/a_upgrade.log\n        /log/a.log\n        <stdout>\n\n  Config file(s): /a\n";
+    pod.describe(PodText{}.json());
+    pod.answer(banner);
+    CHECK(pod.places().log == "/log/a.log");
+    CHECK_FALSE(pod.places().log_is_output);
+    for (auto const& output :
+         Lines{banner + "2026-01-01 [info] <0.1.0> node", "\n  Logs: <stdout>\n\n  Config file(s):\n/a", ""}) {
+        pod.answer(output);
+        CHECK(pod.places().log_is_output);
+    }
+    pod.answer(banner);
+    pod.describe(PodText{.status = k_crash_loop}.json());
+    CHECK(pod.places().log_is_output);
 }
 
 TEST_CASE("what docker or kubectl fails with is told from what the program in the container says", "[runner]")
