@@ -2,6 +2,7 @@
 #include "base/json.hpp"
 #include "runner/container_tool.hpp"
 #include "runner/kubernetes_json.hpp"
+#include "runner/probes.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
@@ -128,12 +129,13 @@ private:
                          .started = true};
         if (found.process == ProcessState::running) {
             found.uptime = age_at(state, "/StartedAt", std::chrono::system_clock::now());
+            found.supervision->readiness = health_of_container(described);
         }
         if (described.value("/HostConfig/AutoRemove"_json_pointer, false)) {
             found.container->lost_on_stop = "its container was started with --rm, and is deleted when it stops";
         }
         if (auto const limit = described.value("/HostConfig/Memory"_json_pointer, std::uint64_t{0}); limit > 0) {
-            found.container->memory_limit = limit;
+            found.container->memory_limit = found.supervision->memory_limit = limit;
         }
         found.container->random_host_name = random_host_name(described);
         found.data = data_directory(m_names.home + "/mnesia/" + node,

@@ -107,6 +107,12 @@ public:
             {{"get", "node/" + machine, "-o", R"(jsonpath={.metadata.labels.topology\.kubernetes\.io/zone})"}});
     }
 
+    Words probe_events(std::string const& pod) const override
+    {
+        return kubectl(
+            {{"get", "events", "--field-selector", "reason=Unhealthy,involvedObject.uid=" + pod, "-o", "json"}});
+    }
+
     Words status(std::string const& node) const override { return kubectl({{"describe", "pod", pod(node)}}); }
 
     Words logs(std::string const& node, std::uint64_t most, Log which) const override

@@ -3,6 +3,7 @@
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "runner/kubernetes_json.hpp"
+#include "runner/probes.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -83,6 +84,8 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout, std:
     auto const& code = part_at(last_exit, "/exitCode");
     auto const reason = text_at(status, exited ? "/state/terminated/reason" : "/state/waiting/reason");
     bool const has_exited = exited || !part_at(status, "/lastState/terminated").is_null();
+    auto const uptime = age_at(status, "/state/running/startedAt", now);
+    auto const probes = readiness_of_pod(pod, container, uptime.value_or(std::chrono::seconds()));
     Supervision const supervision{.supervisor = "Kubernetes",
                                   .state = deleted          ? "Terminating"
                                            : running        ? "Running"
@@ -92,18 +95,21 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout, std:
                                   .run = text_at(status, "/containerID"),
                                   .restarts = restarts,
                                   .backing_off = !running && has_exited && !deleted,
-                                  .out_of_memory = text_at(last_exit, "/reason") == "OOMKilled"};
+                                  .out_of_memory = text_at(last_exit, "/reason") == "OOMKilled",
+                                  .readiness = running ? std::optional(probes.readiness) : std::nullopt,
+                                  .memory_limit = memory_limit_of(container)};
     return Pod{.inspection = {.process = running ? ProcessState::running : ProcessState::stopped,
                               .container = Container{.drains_on_stop = has_draining_hook(container),
                                                      .restarts_when_drained = probes_client_port(container),
                                                      .lost_on_stop = loss_by_deleting(pod, volume),
-                                                     .memory_limit = memory_limit_of(container)},
+                                                     .memory_limit = supervision.memory_limit},
                               .supervision = supervision,
-                              .uptime = age_at(status, "/state/running/startedAt", now),
+                              .uptime = uptime,
                               .started = !deleted && (running || has_exited),
                               .terminating = deleted,
                               // While it waits for its restart, the current log is that of its last run.
                               .has_previous_log = restarts > 0 && (running || exited),
+                              .probed_pod = running && probes.probe_fails ? text_at(pod, "/metadata/uid") : "",
                               .data = data},
                .claim = text_at(volume, "/persistentVolumeClaim/claimName")};
 }

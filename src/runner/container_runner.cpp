@@ -4,6 +4,7 @@
 #include "runner/command_stream.hpp"
 #include "runner/container_tool.hpp"
 #include "runner/make.hpp"
+#include "runner/probes.hpp"
 #include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
@@ -104,7 +105,12 @@ public:
 
     Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
-        auto const now = inspect(node, deadline, stop);
+        auto now = inspect(node, deadline, stop);
+        if (now.supervision && now.supervision->readiness) {
+            auto& readiness = *now.supervision->readiness;
+            readiness.status_command = typed(m_tool->status(node));
+            readiness.reason += now.probed_pod.empty() ? "" : " " + probe_failure(node, now.probed_pod, deadline, stop);
+        }
         return {
             .process = now.process, .supervision = now.supervision, .container = now.container, .uptime = now.uptime};
     }
@@ -259,6 +265,17 @@ private:
     Inspection inspect(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const
     {
         return m_tool->inspection_of(node, run_tool(m_tool->inspect(node, {}), node, deadline, stop));
+    }
+
+    std::string probe_failure(std::string const& node, std::string const& pod, base::TimePoint deadline,
+                              base::Stop const& stop) const
+    {
+        try {
+            return last_probe_failure(run_tool(m_tool->probe_events(pod), node, deadline, stop));
+        } catch (Error const& error) {
+            return error.code() == ExitCode::denied ? "has not passed; to say why, rmqha needs the right to list events"
+                                                    : "has not passed; the pod's events could not be read";
+        }
     }
 
     /// Empty if the node logs to its output. Where a chart mounts its own /etc/rabbitmq, it does not.

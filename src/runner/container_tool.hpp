@@ -22,6 +22,7 @@ struct Inspection {
     bool started = false;                         ///< its pod is past its init containers, and is not being deleted
     bool terminating = false;                     ///< its pod has been deleted, and is not gone yet
     bool has_previous_log = false;                ///< of an earlier run, which ContainerTool::logs() leaves out
+    std::string probed_pod{};                     ///< the UID of its pod, if the events of that say why its probe fails
     std::string data{};                           ///< the node's data directory; empty while there is no pod
     std::string offline_image{}; ///< for ContainerTool::offline(); empty: the node's home is on no volume
 };
@@ -51,6 +52,8 @@ public:
     virtual Inspection inspection_of(std::string const& node, std::string_view output) const = 0;
     /// Prints the zone of a machine that runs containers. Empty if the tool knows no zones.
     virtual Words zone_of(std::string const& /*machine*/) const { return {}; }
+    /// Prints what last_probe_failure() reads. Only for Inspection::probed_pod.
+    virtual Words probe_events(std::string const& /*pod*/) const { return {}; }
     /// Empty if the tool has no pods.
     virtual std::string pod_of(std::string const& /*node*/) const { return {}; }
     /// See Runner::stateful_set(). `run` returns the output of a command line, and throws Error if that fails.

@@ -73,7 +73,7 @@ struct Container {
     std::string lost_on_stop{};         ///< why it must not be stopped: "its data is in an emptyDir"; empty: it may
     /// Command lines that delete its data for good and let it start empty; only on Kubernetes, and only if known.
     std::vector<std::string> discard_data{};
-    std::optional<std::uint64_t> memory_limit{}; ///< in bytes; nothing: it has none
+    std::optional<std::uint64_t> memory_limit{}; ///< as in Supervision
     /// The host name that Docker has made up for it. The node is named after it, and so is the directory of its data.
     /// Empty if the container has a fixed host name, or the node a fixed name.
     std::string random_host_name{};

@@ -6,6 +6,12 @@
 
 namespace rmqha::runner {
 
+bool is_check_broken(std::vector<Readiness> const& containers)
+{
+    return std::ranges::none_of(containers,
+                                [](auto const& one) { return one.is_ready || one.is_enforced || one.is_early; });
+}
+
 std::string to_text(Supervision const& supervision)
 {
     auto text = fmt::format("{}: {}", supervision.supervisor, supervision.state);

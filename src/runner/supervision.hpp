@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,6 +13,18 @@ struct Autostart {
     std::vector<std::string> enable;
     std::vector<std::string> disable{};
 };
+
+/// Whether Kubernetes calls a node's pod ready, or Docker its container healthy.
+struct Readiness {
+    bool is_ready = true;
+    bool is_enforced = false;     ///< clients are sent only to those that are ready; Docker sends them regardless
+    bool is_early = false;        ///< its probe has not had the time to pass
+    std::string reason{};         ///< why it is not: "pod mq-0 is not ready: its readiness probe (TCP amqp) …"
+    std::string status_command{}; ///< shows more
+};
+
+/// Whether all of these containers fail their health check. If their nodes serve, it is the check that is wrong. Pure.
+bool is_check_broken(std::vector<Readiness> const& containers);
 
 /// What systemd, Docker or Kubernetes reports of a node's process.
 struct Supervision {
@@ -27,6 +40,8 @@ struct Supervision {
     std::vector<std::string> unmask{};    ///< the command without which it cannot be started; empty: it is not masked
     std::string refusal{};                ///< why its last start did not run the node, such as an unmet condition
     bool is_bypassed = false;             ///< the node runs, but something else has started it
+    std::optional<Readiness> readiness{}; ///< of a running pod, or a running container that has a health check
+    std::optional<std::uint64_t> memory_limit{}; ///< of its container or unit, in bytes; nothing: it has none
 };
 
 /// "systemd: activating (auto-restart); its last run ended with exit status 1; restarted 3 times". Pure.

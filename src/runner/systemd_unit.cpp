@@ -32,7 +32,7 @@ std::vector<std::string> unit_status_command(std::string const& unit)
 {
     return {"systemctl", "show",
             "--property=MainPID,LoadState,ActiveState,SubState,UnitFileState,Result,NRestarts,ExecMainStatus,"
-            "ExecMainStartTimestampMonotonic",
+            "ExecMainStartTimestampMonotonic,MemoryMax,MemoryLimit,EffectiveMemoryMax",
             unit};
 }
 
@@ -81,6 +81,12 @@ std::optional<Supervision> supervision_of(UnitProperties const& properties, std:
         supervision.autostart = {.enabled = file == "enabled",
                                  .enable = {"systemctl", "enable", unit},
                                  .disable = {"systemctl", "disable", unit}};
+    }
+    // The last includes the limits of its slices, from systemd 256 on. Without a limit, each is "infinity".
+    for (auto const* const name : {"MemoryLimit", "MemoryMax", "EffectiveMemoryMax"}) {
+        if (auto const limit = base::parse_integer(get(name), 1, INT64_MAX)) {
+            supervision.memory_limit = static_cast<std::uint64_t>(*limit);
+        }
     }
     if (get("LoadState") == "masked") {
         supervision.unmask = {"systemctl", "unmask", unit};

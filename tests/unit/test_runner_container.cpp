@@ -1,5 +1,6 @@
 #include "base/file.hpp"
 #include "base/stop.hpp"
+#include "base/units.hpp"
 #include "orchestrator/facts.hpp"
 #include "runner/make.hpp"
 #include "runner/tool.hpp"
@@ -281,6 +282,7 @@ TEST_CASE("a container's memory limit is read, and a host name that Docker has m
         {{"2Gi", 2ULL << 30U}, {"1500M", 1'500'000'000}, {"1.5Gi", 3ULL << 29U}, {"1000000", 1'000'000}}));
     pod.describe(PodText{.spec = R"("resources": {"limits": {"memory": ")" + quantity + "\"}}"}.json());
     CHECK(pod.container().memory_limit == bytes);
+    CHECK(pod.supervision().memory_limit == bytes);
 
     StandIn const docker({.tool = Containers::Tool::docker});
     auto const with = [&](std::string const& config) {
@@ -293,6 +295,7 @@ TEST_CASE("a container's memory limit is read, and a host name that Docker has m
     CHECK(
         with(R"("Hostname": "0123456789ab", "Env": ["RABBITMQ_NODENAME=rabbit@localhost"])").random_host_name.empty());
     CHECK(with("").memory_limit == 4096U);
+    CHECK(docker.supervision().memory_limit == 4096U);
 }
 
 TEST_CASE("a container's variables say where its data is, and so which claim has it", "[runner]")
@@ -307,6 +310,53 @@ TEST_CASE("a container's variables say where its data is, and so which claim has
     StandIn const docker({.tool = Containers::Tool::docker});
     docker.describe(docker_state("running", R"("Config": {"Env": ["RABBITMQ_MNESIA_BASE=/data"]})"));
     CHECK(docker.places().data == "/data/" + k_pod_node);
+}
+
+TEST_CASE("a pod that is not ready names its probe and how that last failed, but no password", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl});
+    auto const readiness = [&](std::string const& started) {
+        pod.describe(PodText{.status = R"("state": {"running": {"startedAt": ")" + started + "\"}}",
+                             .spec = R"("readinessProbe": {"initialDelaySeconds": 60,
+                                        "exec": {"command": ["sh", "-ec", "curl -u admin:secret localhost"]}})",
+                             .metadata = R"("name": "mq-0", "uid": "7")"}
+                         .json());
+        return pod.supervision().readiness.value();
+    };
+    auto const young = readiness(base::format_time(std::chrono::system_clock::now() + 1h));
+    CHECK((!young.is_ready && young.is_early && young.is_enforced));
+    CHECK_THAT(young.reason, Contains("its readiness probe (curl) has not passed yet") && Contains("from 1m"));
+
+    pod.answer(R"({"items": [{"message": "Readiness probe failed: 0%\ncurl: (22) 401", "lastTimestamp": "2"},
+                             {"message": "Readiness probe failed: refused", "lastTimestamp": "1"},
+                             {"message": "Liveness probe failed: other", "lastTimestamp": "3"}]})");
+    CHECK(readiness("2020-01-01").reason ==
+          "pod mq-0 is not ready: its readiness probe (curl) last failed with: curl: (22) 401");
+    CHECK_THAT(pod.calls(), Contains("involvedObject.uid=7"));
+    pod.answer(R"({"items": [{"message": "Readiness probe failed: command timed out: curl -u admin:secret"}]})");
+    CHECK_THAT(readiness("2020-01-01").reason, Catch::EndsWith("(curl) has timed out"));
+    pod.answer("", "Error from server (Forbidden)", 1);
+    CHECK_THAT(readiness("2020-01-01").reason, Contains("the right to list events"));
+}
+
+TEST_CASE("a container's health check is its readiness, if it has one", "[runner]")
+{
+    StandIn const docker({.tool = Containers::Tool::docker});
+    auto const health = [&](std::string const& status) {
+        docker.describe(R"([{"Config": {"Healthcheck": {"Test": ["CMD-SHELL", "rabbitmq-diagnostics -q ping"]}},
+            "State": {"Status": "running", "Health": {"Log": [{"Output": "Error: no node"}], "Status": ")" +
+                        status + "\"}}}]");
+        return docker.supervision().readiness;
+    };
+    CHECK_FALSE(health(""));
+    auto const healthy = health("healthy").value();
+    auto const starting = health("starting").value();
+    auto const unhealthy = health("unhealthy").value();
+    CHECK((healthy.is_ready && starting.is_early && !unhealthy.is_enforced));
+    CHECK_THAT(unhealthy.reason, Contains("(rabbitmq-diagnostics ping) last failed with: no node"));
+    CHECK(runner::is_check_broken({unhealthy, unhealthy}));
+    CHECK_FALSE(runner::is_check_broken({unhealthy, healthy}));
+    CHECK_FALSE(runner::is_check_broken({unhealthy, starting}));
 }
 
 TEST_CASE("without the right to read it, the StatefulSet is a gap", "[runner]")

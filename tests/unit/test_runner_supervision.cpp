@@ -39,3 +39,15 @@ TEST_CASE("a crash loop is a run that has ended since the watch began", "[runner
     CHECK_FALSE(replaced.has_crashed({.run = "2", .restarts = 0}));
     CHECK(replaced.has_crashed({.run = "3", .restarts = 1}));
 }
+
+TEST_CASE("a unit's memory limit is that of its slice if systemd reports it", "[runner]")
+{
+    auto const limit = [](std::string const& lines) {
+        return runner::supervision_of(runner::unit_properties_in("ActiveState=active\n" + lines, "n"), "u")
+            .value()
+            .memory_limit;
+    };
+    CHECK_FALSE(limit("MemoryMax=infinity\nMemoryLimit=infinity\n"));
+    CHECK(limit("MemoryMax=500\nMemoryLimit=infinity\n") == 500U);
+    CHECK(limit("MemoryMax=500\nEffectiveMemoryMax=400\n") == 400U);
+}
