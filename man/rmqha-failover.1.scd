@@ -67,6 +67,9 @@ Shows which nodes have failed and how, since when, and what to do. A node is in 
 	The node refuses logins that other nodes accept, so no client can connect: its metadata store has stopped, or does
 	not answer. Or clients reject the certificate of one of its TLS listeners.
 
+*not_ready*
+	The node runs, but Kubernetes does not call its pod ready, or Docker its container healthy.
+
 *app_stopped*
 	RabbitMQ is stopped but Erlang is running: after _rabbitmqctl stop_app_, in a minority that has paused
 	itself, or while the node is starting. Without the metrics of a peer (_rabbitmq_prometheus_), this is
@@ -79,7 +82,7 @@ Shows which nodes have failed and how, since when, and what to do. A node is in 
 *down*
 	None of the above applies.
 
-_partitioned_, _refusing_, _app_stopped_, _silent_ and _down_ count as failed.
+_partitioned_, _refusing_, _not_ready_, _app_stopped_, _silent_ and _down_ count as failed.
 
 The output warns you if this host is probably the one that is cut off. That is the case when most nodes do not respond
 at all, not even by refusing the connection, and no reachable node reports them as down.

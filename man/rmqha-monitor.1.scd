@@ -48,6 +48,11 @@ become critical at the second level.
 *NODE-UNREACHABLE* (nodes)
 	The other nodes see the node running, but it cannot be reached from here.
 
+*NODE-NOT-READY* (nodes)
+	The node runs, but its pod is not ready: critical, because its Service sends it no clients. Or its container is not
+	healthy: a warning. The finding names the probe and its last failure. This needs a context that reaches Kubernetes or
+	Docker; see NODE HOSTS in *rmqha*(1).
+
 *NODE-MAINTENANCE* (nodes)
 	The node is in maintenance mode.
 
@@ -146,7 +151,9 @@ become critical at the second level.
 	Messages reach no queue; needs *--unroutable-max*.
 
 *MEMORY-HIGH* (memory)
-	Memory use is close to the high watermark; the topic includes ALARM-MEMORY.
+	Memory use is close to the limit that the node will reach first: the high watermark, or the limit of its container or
+	systemd unit, at which it is killed. Those two are read if the context says how to reach the nodes' hosts. If a host
+	does not answer within three seconds, only the watermark is checked. The topic includes ALARM-MEMORY.
 
 *DISK-LOW* (disk)
 	Free disk space is close to the alarm's limit; the topic includes ALARM-DISK.

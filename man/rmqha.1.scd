@@ -764,7 +764,7 @@ host = "rabbit2"
 [contexts.prod.thresholds]
 cluster_health_min = 80                 # lowest score of a healthy cluster
 queue_backlog_max = 1000                # messages
-memory_usage_max = "85,95"              # percent of the high watermark: warning, critical
+memory_usage_max = "85,95"              # percent of the memory limit: warning, critical
 disk_usage_max = 90                     # the alarm's limit as a percentage of the free space
 mirror_sync_delay_max = "300s"
 stuck_after = "15m"                     # a consumer without acknowledgements is stuck

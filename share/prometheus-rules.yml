@@ -66,6 +66,13 @@ groups:
           description: >-
             Down means not running; silent means running but not answering, as when frozen or overloaded. Check its log,
             then run "rmqha failover recover {{ $labels.node }}".
+      - alert: RabbitmqNodeNotReady
+        expr: rmqha_findings{code="NODE-NOT-READY", severity=~"WARNING|CRITICAL"} > 0 and on (cluster) rmqha_up == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "A node of {{ $labels.cluster }} runs, but its pod or container is not ready"
+          description: A pod that is not ready gets no clients. For the probe and its last failure, run "rmqha monitor status".
       - alert: RabbitmqNodeUnreachable
         expr: rmqha_node_state{state="unreachable"} == 1 and on (cluster) rmqha_up == 1
         for: 5m
@@ -107,6 +114,13 @@ groups:
         annotations:
           summary: "{{ $labels.node }} uses {{ $value | humanizePercentage }} of the memory at which it blocks publishers"
           description: Usual causes are long queues, many connections or streams. Act before the alarm fires.
+      - alert: RabbitmqMemoryNearHardLimit
+        expr: rmqha_node_memory_used_bytes / rmqha_node_memory_hard_limit_bytes >= 0.85
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} uses {{ $value | humanizePercentage }} of the memory at which it is killed"
+          description: Raise the limit of its container or unit, and set the memory watermark to 60 % of it.
       - alert: RabbitmqDiskLow
         expr: last_over_time(rmqha_node_disk_limit_bytes[5m]) / last_over_time(rmqha_node_disk_free_bytes[5m]) >= 0.9
         for: 10m

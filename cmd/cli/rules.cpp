@@ -15,7 +15,8 @@ void add_rule_options(Command command, RuleOptions& options)
                           "lowest score of a healthy cluster (default 80)");
     thresholds.add_levels(
         "--memory-usage-max", options.memory_usage_max, config::k_percent_levels,
-        "memory use as a percentage of the high watermark; two values set warning and critical (default 85)");
+        "memory use as a percentage of the high watermark, or of a lower container or unit limit; two values set "
+        "warning and critical (default 85)");
     thresholds.add_levels("--disk-usage-max", options.disk_usage_max, config::k_percent_levels,
                           "disk alarm limit as a percentage of free space; at 100 the alarm fires (default 90)");
     thresholds.add_number("--descriptor-usage-max", defaults.descriptors_max, {1, 100},

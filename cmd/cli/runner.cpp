@@ -14,7 +14,6 @@
 #include "runner/make.hpp"
 #include "runner/ssh.hpp"
 #include "session/session.hpp"
-#include "tunnel/ssh_masters.hpp"
 
 #include <fmt/format.h>
 
@@ -75,8 +74,7 @@ std::unique_ptr<runner::Runner> host_runner(session::Session& context, config::S
     runner::OwnCommands const own{.start = configuration.text("runner.start"),
                                   .stop = configuration.text("runner.stop")};
     if (kind != "docker" && kind != "kubectl") {
-        static auto const k_masters = std::make_shared<tunnel::SshMasters>(); // a command may make several runners
-        return runner::make_host_runner(settings, own, k_masters);
+        return runner::make_host_runner(settings, own, runner::shared_ssh_masters());
     }
     if (!own.start.empty() || !own.stop.empty()) {
         throw base::Error(base::ExitCode::usage,
@@ -84,14 +82,8 @@ std::unique_ptr<runner::Runner> host_runner(session::Session& context, config::S
                           "Leave these options out.");
     }
     using Tool = runner::Containers::Tool;
-    return runner::make_container_runner({.tool = kind == "docker" ? Tool::docker : Tool::kubectl,
-                                          .container = configuration.text("runner.container"),
-                                          .pod = configuration.text("runner.pod"),
-                                          .name_space = configuration.text("runner.namespace"),
-                                          .context = configuration.text("runner.context"),
-                                          .log_folder = configuration.text("runner.log_folder"),
-                                          .home = settings.runner.home,
-                                          .sudo = settings.runner.sudo});
+    return runner::make_container_runner(
+        runner::containers_of(configuration, kind == "docker" ? Tool::docker : Tool::kubectl));
 }
 
 /// The context's nodes, which are called `names`; those of a local cluster with their numbers.
@@ -121,10 +113,7 @@ bool runs_local_cluster(session::Session& context)
 
 bool has_runner(session::Session& context)
 {
-    auto const& runner = context.settings().runner;
-    auto const kind = context.configuration().text("runner.kind");
-    return runs_local_cluster(context) || runner.kind != config::RunnerSettings::Kind::automatic || kind == "docker" ||
-           kind == "kubectl" || !runner.user.empty() || !runner.ssh_config.empty() || runner.sudo;
+    return runs_local_cluster(context) || runner::is_configured(context.settings().runner);
 }
 
 bool runs_in_pods(session::Session& context)

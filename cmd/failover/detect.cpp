@@ -49,7 +49,8 @@ void record_changes(Context& context, DetectReport const& report)
 
 ExitCode detect(Context& context, DetectOptions const& options)
 {
-    auto snapshot = health::take_snapshot(context, {.queues = false, .certificates = true});
+    auto snapshot = health::take_snapshot(
+        context, {.queues = false, .certificates = true, .supervisors = health::Supervisors::of_containers});
     auto const orchestrated =
         health::lacks_a_node(snapshot) ? orchestrator_facts(context, orchestrator::Depth::set) : orchestrator::Facts{};
     if (snapshot.tunnel_failure) { // nothing was seen

@@ -29,7 +29,9 @@ Style style_of(Condition condition)
 
 std::string words_of(Condition condition)
 {
-    return condition == Condition::app_stopped ? "app stopped" : std::string(to_string(condition));
+    std::string words(to_string(condition));
+    std::ranges::replace(words, '_', ' ');
+    return words;
 }
 
 std::string count_of(std::vector<PeerWord> const& peers, std::optional<bool> PeerWord::*what, bool value)

@@ -148,7 +148,10 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
                   .only_vhost = is_by_name ? std::optional(*scope->vhosts.begin()) : std::nullopt,
                   .names_causes = true,
                   .certificates = needs(Source::certificates),
-                  .logs = needs(Source::logs) ? std::optional(required_logs(context)) : std::nullopt});
+                  .logs = needs(Source::logs) ? std::optional(required_logs(context)) : std::nullopt,
+                  .supervisors = needs(Source::memory_limits) ? health::Supervisors::all
+                                 : needs(Source::readiness)   ? health::Supervisors::of_containers
+                                                              : health::Supervisors::none});
     snapshot.unsynced_since = health::unsynced_since(before);
     if (auto const why = why_not_reached(snapshot)) {
         std::vector findings{unreached(*why, snapshot, options.unreachable_as, report.checks)};

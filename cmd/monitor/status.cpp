@@ -72,7 +72,8 @@ Status status_of(Context& context, StatusOptions const& options)
                                         .flow = options.no_queues ? std::nullopt : std::optional(flow),
                                         .names_causes = true,
                                         .certificates = true,
-                                        .logs = options.no_logs ? health::LogSource{} : available_logs(context)});
+                                        .logs = options.no_logs ? health::LogSource{} : available_logs(context),
+                                        .supervisors = health::Supervisors::all});
     auto const orchestrated = health::lacks_a_node(status.snapshot)
                                   ? orchestrator_facts(context, orchestrator::Depth::set)
                                   : orchestrator::Facts{};

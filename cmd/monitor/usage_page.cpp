@@ -84,10 +84,14 @@ std::string reported_count(base::Told<std::uint64_t> const& count)
 
 std::string node_section(UsageReport const& report, usage::Node const& node, output::Layout layout)
 {
-    auto text = usage_line(fmt::format("{}: memory {} of {}; disk {} free, alarm at {}; {} of {} descriptors",
-                                       node.name, size_text(node.memory_used), size_text(node.memory_limit),
-                                       size_text(node.disk_free), size_text(node.disk_limit),
-                                       reported_count(node.fds_used), reported_count(node.fds_total)),
+    bool const is_hard =
+        node.hard_memory_limit && (!node.memory_limit || *node.hard_memory_limit <= *node.memory_limit);
+    auto const memory_limit = is_hard ? base::Told<std::uint64_t>(*node.hard_memory_limit) : node.memory_limit;
+    auto text = usage_line(fmt::format("{}: memory {} of {}{}; disk {} free, alarm at {}; {} of {} descriptors",
+                                       node.name, size_text(node.memory_used), size_text(memory_limit),
+                                       is_hard ? ", at which it is killed" : "", size_text(node.disk_free),
+                                       size_text(node.disk_limit), reported_count(node.fds_used),
+                                       reported_count(node.fds_total)),
                            layout);
     std::vector<Bar> rows;
     for (auto const& share : largest(usage::memory_categories(node), SIZE_MAX, &usage::Share::bytes)) {
@@ -104,8 +108,7 @@ std::string node_section(UsageReport const& report, usage::Node const& node, out
         }
     };
     auto const is_half_used = [](auto const& used, auto const& limit) { return used && limit && 2 * *used >= *limit; };
-    add(usage::memory_causes(report.facts, node.name), is_half_used(node.memory_used, node.memory_limit),
-        base::format_size);
+    add(usage::memory_causes(report.facts, node.name), is_half_used(node.memory_used, memory_limit), base::format_size);
     add(usage::descriptor_causes(report.facts, node.name), is_half_used(node.fds_used, node.fds_total),
         [](std::uint64_t amount) { return base::counted(amount, "descriptor"); });
     return text + "\n";
@@ -192,6 +195,7 @@ ordered_json node_json(UsageReport const& report, usage::Node const& node)
             {"running", node.running},
             {"memory_used_bytes", output::or_null<ordered_json>(node.memory_used)},
             {"memory_limit_bytes", output::or_null<ordered_json>(node.memory_limit)},
+            {"memory_hard_limit_bytes", output::or_null<ordered_json>(node.hard_memory_limit)},
             {"disk_free_bytes", output::or_null<ordered_json>(node.disk_free)},
             {"disk_limit_bytes", output::or_null<ordered_json>(node.disk_limit)},
             {"file_descriptors_used", output::or_null<ordered_json>(node.fds_used)},

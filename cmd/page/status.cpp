@@ -188,7 +188,7 @@ Cell state_cell(health::Node const& node)
 {
     switch (node.state) {
     case NodeState::running:
-        return {"running", Style::good};
+        return node.is_unready() ? Cell("not ready", Style::bad) : Cell("running", Style::good);
     case NodeState::draining:
         return {"draining", Style::warning};
     case NodeState::unreachable:
@@ -225,10 +225,11 @@ std::string outcome_text(health::Asked const& asked)
 
 std::string memory_text(health::Node const& node)
 {
-    if (!node.memory_used || !(node.memory_limit > 0U)) {
+    auto const limit = node.first_memory_limit();
+    if (!node.memory_used || !(limit > 0U)) {
         return node.memory_used ? base::format_size(*node.memory_used) : "-";
     }
-    double const percent = 100.0 * static_cast<double>(*node.memory_used) / static_cast<double>(*node.memory_limit);
+    double const percent = 100.0 * static_cast<double>(*node.memory_used) / static_cast<double>(*limit);
     // An alarm forced with a tiny limit would take a column of its own.
     return percent < 1000 ? fmt::format("{:.0f} %", percent) : std::string(">999 %");
 }

@@ -59,7 +59,9 @@ Json node_json(health::Node const& node, client::NodeScore const& score)
             {"end_to_end", node.end_to_end ? end_to_end_json(*node.end_to_end) : Json(nullptr)},
             {"amqp_certificate_days", output::or_null<Json>(node.amqp_certificate_days)},
             {"management_certificate_days", output::or_null<Json>(node.management_certificate_days)},
-            {"uptime_ms", node.uptime ? Json(node.uptime->count()) : Json(nullptr)}};
+            {"uptime_ms", node.uptime ? Json(node.uptime->count()) : Json(nullptr)},
+            {"ready", node.readiness ? Json(node.readiness->is_ready) : Json(nullptr)},
+            {"memory_hard_limit_bytes", node.hard_memory_limit ? Json(node.hard_memory_limit->bytes) : Json(nullptr)}};
 }
 
 } // namespace

@@ -12,6 +12,9 @@ Source source_of(Fact fact)
     if (fact == test_message) {
         return Source::test_message;
     }
+    if (fact == readiness || fact == hard_memory_limit) {
+        return fact == readiness ? Source::readiness : Source::memory_limits;
+    }
     if (fact == certificates || fact == authorities) {
         return Source::certificates;
     }
@@ -37,12 +40,13 @@ std::span<Row const> rows()
         {"NODE-DOWN", {"nodes"}, 0, "down"},
         {"NODE-SILENT", {"nodes"}, 0, "silent"},
         {"NODE-UNREACHABLE", {"nodes"}, 10, "no login", {login}},
+        {"NODE-NOT-READY", {"nodes"}, 10, "not ready", {readiness}},
         {"NODE-MAINTENANCE", {"nodes"}, 5, "in maintenance", {maintenance}},
         {"NODE-RESTARTED", {"nodes"}, 0, "restarted"},
         {"METADATA-NO-MAJORITY", {"nodes"}, 20, "no majority", {metadata_store}},
         {"PARTITION", {"partitions"}, 30, "partitioned", {partitions}},
         {"VIEWS-DISAGREE", {"views"}, 20, "views disagree", {views}},
-        {"MEMORY-HIGH", {"memory"}, 5, "memory high", {own_report, node_metrics}},
+        {"MEMORY-HIGH", {"memory"}, 5, "memory high", {own_report, node_metrics, hard_memory_limit}},
         {"DISK-LOW", {"disk"}, 5, "disk low", {own_report, node_metrics, disk_space}},
         {"FDS-HIGH", {"descriptors"}, 5, "descriptors high", {own_report, node_metrics}},
         {"SOCKETS-HIGH", {"descriptors"}, 5, "sockets high", {own_report, node_metrics, sockets}},
@@ -161,7 +165,7 @@ std::set<Source> sources_of(std::set<std::string> const& codes)
         }
     }
     if (codes.contains("SCORE-LOW")) {
-        sources.insert({Source::certificates, Source::clients, Source::flow});
+        sources.insert({Source::readiness, Source::memory_limits, Source::certificates, Source::clients, Source::flow});
     }
     if (sources.contains(Source::flow)) {
         sources.insert(Source::queues);
@@ -200,6 +204,8 @@ std::string_view unchecked_without(Fact fact)
         return "limits";
     case Fact::user_limits:
         return "limits of users";
+    case Fact::hard_memory_limit:
+        return "memory limits of units";
     case Fact::logs:
         return "logs";
     default:

@@ -24,6 +24,9 @@ enum class Fact {
     listeners,
     certificates,
     authorities, ///< that clients trust
+    // Of its supervisor
+    readiness,
+    hard_memory_limit,
     // Of the cluster
     partitions,
     maintenance,
@@ -64,7 +67,7 @@ enum class Fact {
 };
 
 /// What a collection can leave out. The nodes are always asked.
-enum class Source { nodes, test_message, certificates, queues, clients, flow, logs };
+enum class Source { nodes, readiness, memory_limits, test_message, certificates, queues, clients, flow, logs };
 
 /// Where messages can stop, in the order in which they pass.
 enum class Stage { publishers, bindings, queue, limits, consumers, links };

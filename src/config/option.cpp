@@ -78,7 +78,7 @@ std::vector<Option> const& threshold_options()
         {"thresholds.cluster_health_min", "PERCENT", "lowest score of a healthy cluster (default 80)", group, number},
         {"thresholds.queue_backlog_max", "N", "maximum number of messages in a queue (default 1000)", group, levels},
         {"thresholds.memory_usage_max", "PERCENT",
-         "memory use as a percentage of the node's high watermark (default 85)", group, levels},
+         "memory use as a percentage of the high watermark, or of a lower container or unit limit (default 85)", group, levels},
         {"thresholds.disk_usage_max", "PERCENT",
          "disk alarm limit as a percentage of free space; at 100 the alarm fires (default 90)", group, levels},
         {"thresholds.mirror_sync_delay_max", "DURATION", "longest time a mirror may be unsynchronised (default 300s)",

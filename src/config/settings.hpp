@@ -18,7 +18,7 @@ namespace rmqha::config {
 struct Thresholds {
     int cluster_health_min = 80;    ///< percent
     Levels queue_backlog_max{1000}; ///< messages, ready and unacknowledged
-    Levels memory_usage_max{85};    ///< percent of the node's high watermark
+    Levels memory_usage_max{85};    ///< percent of the limit that the node reaches first
     Levels disk_usage_max{90};      ///< percent
     base::milliseconds mirror_sync_delay_max = std::chrono::seconds(300);
     base::milliseconds stuck_after = std::chrono::minutes(15); ///< half of the broker's consumer_timeout

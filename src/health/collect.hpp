@@ -3,6 +3,7 @@
 #include "health/answers.hpp"
 #include "health/clients.hpp"
 #include "health/login.hpp"
+#include "health/supervisors.hpp"
 #include "http/transport.hpp"
 #include "management/queue_checks.hpp"
 #include "management/request.hpp"
@@ -34,6 +35,7 @@ struct CollectOptions {
     bool lists_clients = true; ///< see `clients`
     base::Reach reach{}; ///< see Snapshot
     bool counts_clients = false; ///< let the logins end before nodes are asked, so that they are not counted
+    AskSupervisors ask_supervisors{}; ///< for those who assemble the answers; may be null
 };
 
 /// Asks every node at once what it says of itself and its peers, then, with the time left, one of those that answered

@@ -12,12 +12,13 @@
 namespace rmqha::health {
 namespace {
 
-constexpr std::array<std::pair<Condition, std::string_view>, 8> k_words{{
+constexpr std::array<std::pair<Condition, std::string_view>, 9> k_words{{
     {Condition::running, "running"},
     {Condition::draining, "draining"},
     {Condition::unreachable, "unreachable"},
     {Condition::partitioned, "partitioned"},
     {Condition::refusing, "refusing"},
+    {Condition::not_ready, "not_ready"},
     {Condition::app_stopped, "app_stopped"},
     {Condition::silent, "silent"},
     {Condition::down, "down"},
@@ -181,6 +182,12 @@ public:
             found.remedy = certificate->remedy;
             return found;
         }
+        if (found.condition == Condition::running && node.is_unready()) {
+            found.condition = Condition::not_ready;
+            found.why = node.readiness->reason;
+            found.remedy = remedy_among(m_findings, node.object(), {k_not_ready});
+            return found;
+        }
         if (found.condition == Condition::draining) {
             found.why = "in maintenance mode: accepts no client connections";
         }
@@ -280,7 +287,7 @@ std::vector<Gap> unknown_of(Snapshot const& snapshot)
     }
     bool const some_told = unknown.empty();
     std::ranges::copy_if(snapshot.gaps, std::back_inserter(unknown),
-                         [](Gap const& gap) { return gap.code == k_metadata_no_majority; });
+                         [](Gap const& gap) { return gap.code == k_metadata_no_majority || gap.code == k_not_ready; });
     for (Node const& node : snapshot.nodes) {
         if (node.state == NodeState::unreachable) {
             auto const why = node.amqp.by_tls_server ? node.amqp.reason : "only its peers report it as running";

@@ -16,6 +16,7 @@ enum class Condition {
     unreachable, ///< its peers see it running, and this host cannot log in
     partitioned, ///< it runs, and so does a peer, and one of them does not see the other
     refusing,    ///< it refuses the login that other nodes take, or clients reject its certificate
+    not_ready,   ///< it runs, but its pod is not ready, or its container not healthy
     app_stopped, ///< Erlang runs there, RabbitMQ does not: stop_app, pause_minority, or it is still starting
     silent,      ///< takes connections and says nothing: stopped, or overloaded beyond use
     down,

@@ -6,6 +6,7 @@
 #include "health/certificates.hpp"
 #include "health/flow_findings.hpp"
 #include "health/log_findings.hpp"
+#include "health/supervisors.hpp"
 #include "health/urgency.hpp"
 #include "usage/causes.hpp"
 
@@ -43,6 +44,7 @@ public:
     void apply()
     {
         state();
+        add_readiness_finding(m_node, m_out);
         if (m_node.partitions && !m_node.partitions->empty()) {
             add("PARTITION", Severity::critical,
                 fmt::format("partitioned from {}", fmt::join(*m_node.partitions, ", ")),
@@ -287,18 +289,31 @@ private:
         }
     }
 
+    void memory()
+    {
+        auto const limit = m_node.first_memory_limit();
+        double const used = m_node.memory_used && limit > 0U ? percent(*m_node.memory_used, *limit) : 0;
+        auto const broken = used > 0 ? broken_level(used, m_rules.thresholds.memory_usage_max) : std::nullopt;
+        if (!broken) {
+            return;
+        }
+        bool const is_hard = m_node.has_lower_hard_limit();
+        auto const what = is_hard ? fmt::format("its {}'s limit of {}, at which it is killed without an alarm",
+                                                m_node.hard_memory_limit->owner, base::format_size(*limit))
+                                  : "the high watermark";
+        measured({.code = "MEMORY-HIGH", .cause = "memory ", .value = used, .broken = *broken},
+                 fmt::format("memory at {:.0f} % of {} (memory_usage_max {} %)", used, what, broken->limit),
+                 "rmqha monitor usage");
+        name_cause(usage::memory_causes);
+        if (is_hard) {
+            m_out.back().remedy = "raise that limit, and set vm_memory_high_watermark.absolute to 60 % of it; to free "
+                                  "memory now: " + m_out.back().remedy;
+        }
+    }
+
     void pressure()
     {
-        if (m_node.memory_used && m_node.memory_limit > 0U) {
-            double const used = percent(*m_node.memory_used, *m_node.memory_limit);
-            if (auto const broken = broken_level(used, m_rules.thresholds.memory_usage_max)) {
-                measured({.code = "MEMORY-HIGH", .cause = "memory ", .value = used, .broken = *broken},
-                         fmt::format("memory at {:.0f} % of the high watermark (memory_usage_max {} %)", used,
-                                     broken->limit),
-                         "rmqha monitor usage");
-                name_cause(usage::memory_causes);
-            }
-        }
+        memory();
         // The API knows what is free and the limit below which the alarm goes off, not the disk's size. So "usage" is
         // how much of what is free the limit takes: 100 % is the alarm.
         if (auto const usage = disk_usage_of(m_node)) {

@@ -19,6 +19,7 @@ class Thresholds;
 
 namespace rmqha::health {
 
+inline constexpr char const* k_not_ready = "NODE-NOT-READY";
 inline constexpr char const* k_mirror_unsynced = "MIRROR-UNSYNCED";
 inline constexpr char const* k_no_consumer = "QUEUE-NO-CONSUMER";
 inline constexpr char const* k_backlog = "QUEUE-BACKLOG";

@@ -48,6 +48,10 @@ void add_nodes(std::vector<Perfdatum>& data, Report const& report, std::set<std:
             add_percentage(data, node.label() + " memory", node.memory_used, node.memory_limit,
                            thresholds.memory_usage_max);
         }
+        if (codes.contains("MEMORY-HIGH") && node.hard_memory_limit) {
+            add_percentage(data, node.label() + " memory of hard limit", node.memory_used,
+                           node.hard_memory_limit->bytes, thresholds.memory_usage_max);
+        }
         if (codes.contains("DISK-LOW")) {
             add_percentage(data, node.label() + " disk", node.disk_limit, node.disk_free, thresholds.disk_usage_max);
         }

@@ -9,6 +9,7 @@
 #include "health/object.hpp"
 #include "management/answer.hpp"
 #include "management/clients.hpp"
+#include "runner/supervision.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -81,6 +82,12 @@ struct TlsListener {
     std::string why_unknown{};
 };
 
+/// The memory at which the kernel kills a node.
+struct HardMemoryLimit {
+    std::uint64_t bytes = 0;
+    std::string owner{}; ///< "container" or "unit"
+};
+
 struct Node {
     std::string address; ///< host:port as configured; empty for a member nobody configured
     std::string name;    ///< Erlang name; empty when nobody told
@@ -123,7 +130,18 @@ struct Node {
     std::string configured_zone{}; ///< this and the next are sources of zones::layout_of(); empty: none
     std::string tagged_zone{};
     std::vector<TlsListener> tls_listeners{}; ///< only if they were asked for
+    std::optional<runner::Readiness> readiness{}; ///< this and the next: see supervisors.hpp
+    std::optional<HardMemoryLimit> hard_memory_limit{};
 
+    /// Maintenance mode is a state of its own, whatever it does to a probe.
+    bool is_unready() const noexcept { return readiness && !readiness->is_ready && state != NodeState::draining; }
+    /// Whether the node is killed before it blocks publishers.
+    bool has_lower_hard_limit() const noexcept { return hard_memory_limit && (!memory_limit || *memory_limit >= hard_memory_limit->bytes); }
+    /// In bytes: the watermark or the hard limit, whichever it reaches first.
+    base::Told<std::uint64_t> first_memory_limit() const
+    {
+        return has_lower_hard_limit() ? base::Told<std::uint64_t>(hard_memory_limit->bytes) : memory_limit;
+    }
     bool up() const noexcept { return state != NodeState::silent && state != NodeState::down; }
     /// Something there said something, if only that we may not ask.
     bool answers() const noexcept

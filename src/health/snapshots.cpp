@@ -47,7 +47,7 @@ std::set<std::string> short_of_resources(Snapshot const& snapshot, config::Level
     };
     std::set<std::string> nodes;
     for (auto const& node : snapshot.nodes) {
-        if (node.memory_alarm == true || reaches(node.memory_used, node.memory_limit, memory_max.warning) ||
+        if (node.memory_alarm == true || reaches(node.memory_used, node.first_memory_limit(), memory_max.warning) ||
             reaches(node.fds_used, node.fds_total, Rules().descriptors_max)) {
             nodes.insert(node.name);
         }
@@ -91,6 +91,7 @@ CollectOptions collect_options(session::Session& session, SnapshotOptions const&
     collecting.only_vhost = options.only_vhost;
     collecting.lists_clients = !options.flow || !options.flow->focus;
     collecting.reach = reach_of(session);
+    collecting.ask_supervisors = supervisors_of(session);
     return collecting;
 }
 
@@ -100,7 +101,8 @@ Snapshots::Snapshots(session::Session& session, SnapshotOptions const& options)
       m_collecting(collect_options(session, options)),
       m_transport(session.network.make_transport()),
       m_names(options.names),
-      m_certificates(options.certificates)
+      m_certificates(options.certificates),
+      m_supervisors(options.supervisors)
 {
     if (options.flow) {
         m_flow.emplace(*options.flow);
@@ -131,6 +133,7 @@ Snapshot Snapshots::take(base::TimePoint deadline)
     m_collecting.deadline += answers.added;
     auto snapshot = assemble(std::move(answers));
     snapshot.taken = taken;
+    m_collecting.ask_supervisors(snapshot, m_supervisors, m_collecting.deadline, m_stop);
     if (m_certificates && !for_flow->has_hanging_node && !snapshot.tunnel_failure) {
         add_certificates(snapshot, for_flow->nodes);
     }

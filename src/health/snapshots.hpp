@@ -32,6 +32,7 @@ struct SnapshotOptions {
     bool names_causes = false; ///< of a shortage of memory or descriptors; `flow` implies it
     bool certificates = false; ///< shake hands with the TLS listeners
     std::optional<LogSource> logs{}; ///< for take_snapshot(): read their last minutes
+    Supervisors supervisors = Supervisors::none; ///< whom to ask for readiness and memory limits
 };
 
 /// Kept back from a command's deadline for judging and showing what came.
@@ -64,6 +65,7 @@ private:
     std::optional<FlowObserver> m_flow;
     std::optional<config::Levels> m_memory_max; ///< from which on its causes are asked for
     bool m_certificates;
+    Supervisors m_supervisors;
 };
 
 /// One picture, a little before the command's deadline. Throws as Snapshots does.

@@ -6,6 +6,9 @@
 
 #include <string>
 
+namespace rmqha::config {
+class Configuration;
+}
 namespace rmqha::tunnel {
 class SshMasters;
 }
@@ -26,6 +29,12 @@ struct OwnCommands {
 std::unique_ptr<Runner> make_host_runner(config::Settings const& settings, OwnCommands const& own = {},
                                          std::shared_ptr<tunnel::SshMasters> masters = {});
 
+/// Those of the whole program: a command may make several runners.
+std::shared_ptr<tunnel::SshMasters> shared_ssh_masters();
+
+/// Whether the settings say how the nodes' hosts, containers or pods are reached.
+bool is_configured(config::RunnerSettings const& settings);
+
 /// How nodes that run in containers are found. A name may have {node} and {host} for the node's, and is the first part of
 /// its host's name when it is empty: "mq-0" for rabbit@mq-0.mq-nodes.
 struct Containers {
@@ -39,6 +48,11 @@ struct Containers {
     std::string home = "/var/lib/rabbitmq";
     bool sudo = false; ///< run the tool by sudo, on this host
 };
+
+/// As the runner's settings have them, for this tool.
+Containers containers_of(config::Configuration& configuration, Containers::Tool tool);
+/// Whether the nodes are reached by port-forwards to their pods.
+bool forwards_to_pods(config::Configuration& configuration);
 
 /// Nodes that docker or kubectl leads to.
 std::unique_ptr<Runner> make_container_runner(Containers const& containers);

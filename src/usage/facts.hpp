@@ -23,7 +23,8 @@ struct Node {
     base::Told<std::uint64_t> disk_limit{};
     base::Told<std::uint64_t> fds_used{};
     base::Told<std::uint64_t> fds_total{};
-    std::map<std::string, std::uint64_t> memory{}; ///< bytes by the broker's categories; empty: not known
+    std::map<std::string, std::uint64_t> memory{};    ///< bytes by the broker's categories; empty: not known
+    std::optional<std::uint64_t> hard_memory_limit{}; ///< of its container or unit
 };
 
 /// A queue has no share in anything as long as the broker has not reported its figures.

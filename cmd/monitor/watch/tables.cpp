@@ -65,7 +65,8 @@ std::partial_ordering compare(health::Node const& a, health::Node const& b, Node
     case NodeOrder::state:
         return b.state <=> a.state;
     case NodeOrder::memory:
-        return share(b.memory_used, b.memory_limit).value_or(-1) <=> share(a.memory_used, a.memory_limit).value_or(-1);
+        return share(b.memory_used, b.first_memory_limit()).value_or(-1) <=>
+               share(a.memory_used, a.first_memory_limit()).value_or(-1);
     case NodeOrder::disk:
         return told_first(a.disk_free, b.disk_free);
     case NodeOrder::descriptors:

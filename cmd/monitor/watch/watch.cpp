@@ -92,7 +92,8 @@ public:
                                 .replica_lag = options.rules.defaults.replica_lag_max.has_value(),
                                 .clients = options.rules.defaults.clients,
                                 .end_to_end = options.rules.end_to_end,
-                                .flow = followed_flow(context.settings(), options.rules, !options.no_queues)}),
+                                .flow = followed_flow(context.settings(), options.rules, !options.no_queues),
+                                .supervisors = health::Supervisors::all}),
           m_history(context.settings().context, rules_of(context.settings(), options.rules),
                     checks_of({}, options.rules))
     {

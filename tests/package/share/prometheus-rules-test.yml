@@ -120,6 +120,7 @@ tests:
       - {series: 'rmqha_node_disk_alarm{cluster="a",node="r1"}', values: 1x100}
       - {series: 'rmqha_node_memory_used_bytes{cluster="a",node="r1"}', values: 85x100}
       - {series: 'rmqha_node_memory_limit_bytes{cluster="a",node="r1"}', values: 100x100}
+      - {series: 'rmqha_node_memory_hard_limit_bytes{cluster="a",node="r1"}', values: 90x100}
       - {series: 'rmqha_node_disk_free_bytes{cluster="a",node="r1"}', values: 100x100}
       - {series: 'rmqha_node_disk_limit_bytes{cluster="a",node="r1"}', values: 90x100}
       - {series: 'rmqha_node_disk_free_bytes{cluster="a",node="r2"}', values: 100000-100x100}
@@ -146,6 +147,7 @@ tests:
           - {labels: '{alertname="RabbitmqMemoryAlarm",node="r1"}', value: 1}
           - {labels: '{alertname="RabbitmqDiskAlarm",node="r1"}', value: 1}
           - {labels: '{alertname="RabbitmqMemoryHigh",node="r1"}', value: 1}
+          - {labels: '{alertname="RabbitmqMemoryNearHardLimit",node="r1"}', value: 1}
           - {labels: '{alertname="RabbitmqDiskLow",node="r1"}', value: 1}
           - {labels: '{alertname="RabbitmqDiskFilling",node="r2"}', value: 1}
           - {labels: '{alertname="RabbitmqFileDescriptorsHigh",node="r1"}', value: 1}
@@ -158,6 +160,7 @@ tests:
     input_series:
       - {series: 'rmqha_up{cluster="a"}', values: 1x400}
       - {series: 'rmqha_last_run_timestamp_seconds{cluster="a"}', values: 0+60x400}
+      - {series: 'rmqha_findings{cluster="a",code="NODE-NOT-READY",severity="CRITICAL"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="a",code="SOCKETS-HIGH",severity="WARNING"}', values: 2x400}
       - {series: 'rmqha_findings{cluster="a",code="CERTIFICATE-REJECTED",severity="CRITICAL"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="a",code="LISTENER-MISSING",severity="CRITICAL"}', values: 1x400}
@@ -187,6 +190,7 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 5h
         exp_samples:
+          - {labels: '{alertname="RabbitmqNodeNotReady"}', value: 1}
           - {labels: '{alertname="RabbitmqSocketsHigh"}', value: 1}
           - {labels: '{alertname="RabbitmqListenerMissing"}', value: 1}
           - {labels: '{alertname="RabbitmqCertificateRejected"}', value: 1}

@@ -1,0 +1,140 @@
+#include "health/supervisors.hpp"
+
+#include "config/configuration.hpp"
+#include "health/gap_reasons.hpp"
+#include "runner/make.hpp"
+#include "session/session.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <future>
+
+namespace rmqha::health {
+namespace {
+
+/// The ways to the supervisors of one context's nodes.
+struct SupervisorAccess {
+    config::Settings settings;
+    std::optional<runner::Containers> containers;
+    bool by_address = false; ///< a node's pod is the one that its address is forwarded to
+
+    std::unique_ptr<runner::Runner> runner_for(Snapshot const& snapshot) const
+    {
+        if (containers) {
+            return runner::make_container_runner(*containers);
+        }
+        auto named = settings;
+        for (auto& node : named.nodes) {
+            auto const seen = std::ranges::find(snapshot.nodes, config::label(node), &Node::address);
+            node.name = seen == snapshot.nodes.end() ? node.name : seen->name;
+        }
+        return runner::make_host_runner(named, {}, runner::shared_ssh_masters());
+    }
+
+    void ask_about(Node& node, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop) const
+    {
+        bool const has_no_name = node.name.empty() || (by_address && !node.address.empty());
+        auto const name = has_no_name ? "rabbit@" + node.address.substr(0, node.address.rfind(':')) : node.name;
+        try {
+            auto const status = runner.status(name, deadline, stop);
+            if (containers && status.process == runner::ProcessState::stopped) {
+                throw base::Error(base::ExitCode::unavailable, "its container is not found running");
+            }
+            auto const supervision = status.supervision.value_or(runner::Supervision{});
+            node.readiness = supervision.readiness;
+            if (supervision.memory_limit && !supervision.is_bypassed) {
+                node.hard_memory_limit = {*supervision.memory_limit, containers ? "container" : "unit"};
+            }
+        } catch (base::Error const& error) {
+            std::string_view const why = error.what();
+            throw base::Error(error.code(),
+                              std::string(why.substr(why.starts_with(name + ": ") ? name.size() + 2 : 0)));
+        }
+    }
+
+    void operator()(Snapshot& snapshot, Supervisors which, base::TimePoint deadline, base::Stop const& stop) const
+    {
+        constexpr auto k_host_time = std::chrono::seconds(3); // the watermark is checked in any case
+        if (which == Supervisors::none || (!containers && which != Supervisors::all)) {
+            return;
+        }
+        deadline = containers ? deadline : std::min(deadline, std::chrono::steady_clock::now() + k_host_time);
+        auto const runner = runner_for(snapshot);
+        std::vector<std::pair<Node const*, std::future<void>>> answers;
+        for (auto& node : snapshot.nodes) {
+            if (node.up()) {
+                answers.emplace_back(&node,
+                                     std::async(std::launch::async, [&] { ask_about(node, *runner, deadline, stop); }));
+            }
+        }
+        NodeGaps unknown;
+        for (auto& [node, answer] : answers) {
+            try {
+                answer.get();
+            } catch (base::Error const& error) {
+                add_unknown(unknown, *node, error.what());
+            }
+        }
+        auto const before = std::ssize(snapshot.gaps);
+        unknown.move_to(snapshot.gaps);
+        std::for_each(snapshot.gaps.begin() + before, snapshot.gaps.end(),
+                      [&](Gap& gap) { gap.skipped = !containers; });
+    }
+
+    void add_unknown(NodeGaps& gaps, Node const& node, std::string const& why) const
+    {
+        constexpr auto* k_remedy = "check the runner's settings and rights: rmqha(1), NODE HOSTS";
+        if (containers) {
+            gaps.add(codes::Fact::readiness, "readiness not known: " + why, k_remedy, node);
+        }
+        gaps.add(codes::Fact::hard_memory_limit,
+                 fmt::format("memory limit of the {} not known: {}", containers ? "container" : "unit", why), k_remedy,
+                 node);
+    }
+};
+
+} // namespace
+
+AskSupervisors supervisors_of(session::Session& session)
+{
+    using Tool = runner::Containers::Tool;
+    auto& configuration = session.configuration();
+    auto const kind = configuration.text("runner.kind");
+    bool const forwards = runner::forwards_to_pods(configuration);
+    SupervisorAccess access{.settings = session.settings(), .containers = {}};
+    if (kind == "docker" || kind == "kubectl" || forwards) {
+        access.containers = runner::containers_of(configuration, kind == "docker" ? Tool::docker : Tool::kubectl);
+        access.by_address = forwards && access.containers->pod.empty();
+    } else if (!runner::is_configured(access.settings.runner) || !configuration.text("runner.start").empty()) {
+        return [](Snapshot&, Supervisors, base::TimePoint, base::Stop const&) {};
+    }
+    return access;
+}
+
+bool is_awaited(Node const& node, Snapshot const& snapshot)
+{
+    std::vector<runner::Readiness> all;
+    for (auto const& one : snapshot.nodes) {
+        all.push_back(one.readiness.value_or(runner::Readiness{}));
+    }
+    return node.is_unready() && !runner::is_check_broken(all);
+}
+
+void add_readiness_finding(Node const& node, std::vector<Finding>& out)
+{
+    if (!node.is_unready()) {
+        return;
+    }
+    auto const& readiness = *node.readiness;
+    out.push_back(
+        {.code = k_not_ready,
+         .severity = readiness.is_enforced ? Severity::critical : Severity::warning,
+         .object = node.object(),
+         .evidence =
+             (readiness.is_enforced ? "it runs, but gets no clients, because " : "it runs, but ") + readiness.reason,
+         .remedy = (readiness.is_early ? "wait; if this lasts: " : "find out why: ") + readiness.status_command,
+         .cause = "node " + node.label()});
+}
+
+} // namespace rmqha::health

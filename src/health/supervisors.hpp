@@ -1,0 +1,28 @@
+#pragma once
+
+#include "health/findings.hpp"
+
+#include <functional>
+
+namespace rmqha::session {
+class Session;
+}
+
+/// What Kubernetes, Docker or systemd knows of the nodes that are up, and the nodes themselves do not.
+namespace rmqha::health {
+
+enum class Supervisors { none, of_containers, all };
+
+/// Fills in Node::readiness and Node::hard_memory_limit, or adds their gaps. Throws only Interrupted.
+using AskSupervisors = std::function<void(Snapshot&, Supervisors, base::TimePoint deadline, base::Stop const&)>;
+
+/// For the session's nodes. It asks nobody if the context does not say how to reach their hosts or pods.
+AskSupervisors supervisors_of(session::Session& session);
+
+/// Whether a command that has started the node is to wait for it yet. Pure.
+bool is_awaited(Node const& node, Snapshot const& snapshot);
+
+/// NODE-NOT-READY. Appends.
+void add_readiness_finding(Node const& node, std::vector<Finding>& out);
+
+} // namespace rmqha::health
