@@ -173,8 +173,12 @@ either if they have crashed on a running node, or are non-voters.
 *STOP-NODE-DOWN*, *STOP-NODE-DRAINING*, *STOP-NODE-UNREACHABLE*
 	Warnings: another node is already down, in maintenance, or cannot be reached from here.
 
+*STOP-NODE-NOT-READY*
+	Another node's pod is not ready, or its container not healthy. This is a reason not to stop a ready node if the ready
+	ones that are left would be no majority of the nodes. Otherwise it is a warning.
+
 *STOP-NOT-KNOWN*
-	UNKNOWN, for one of these reasons: queues, members, alarms or the nodes' views of each other could not be queried;
+	UNKNOWN, for one of these reasons: queues, members, alarms, readiness or the nodes' views of each other could not be queried;
 	a quorum queue has no leader; this user may not see some vhosts; a node that may be running has no known Erlang
 	name; or a node does not answer, but its peers do not report it as down. A warning for a queue that holds messages
 	and is of a type that rmqha does not know.

@@ -45,6 +45,7 @@ Cell state_cell_of(Stopping const& node)
 {
     health::Node shown;
     shown.state = node.state;
+    shown.readiness = node.readiness;
     return state_cell(shown);
 }
 

@@ -22,7 +22,7 @@ struct Kind {
 };
 
 /// In the order they are told.
-constexpr std::array<Kind, 23> k_kinds{{
+constexpr std::array<Kind, 24> k_kinds{{
     {"STOP-NO-NODE-LEFT", "no node would be left", ""},
     {"STOP-METADATA-MAJORITY", "the metadata store would lose its majority", ""},
     {k_partition_handling, "the nodes left would be a minority", ""},
@@ -32,6 +32,7 @@ constexpr std::array<Kind, 23> k_kinds{{
     {"STOP-NOT-KNOWN", "not everything could be checked", ""},
     {"STOP-NODE-DOWN", "1 other node is gone already", "other nodes are gone already"},
     {"STOP-NODE-DRAINING", "1 other node is in maintenance", "other nodes are in maintenance"},
+    {k_node_not_ready, "1 other node is not ready", "other nodes are not ready"},
     {"STOP-NODE-UNREACHABLE", "1 other node cannot be reached from here", "other nodes cannot be reached from here"},
     {"STOP-QUEUE-MAJORITY", "1 queue would have no majority", "queues would have no majority"},
     {"STOP-LAST-MIRROR", "1 queue would lose its last synchronised replica",
@@ -94,6 +95,7 @@ Stopping stopping(health::Node const& node, health::Snapshot const& snapshot)
         result.exclusive =
             queues_led_by(snapshot, node.name, [](health::Queue const& queue) { return queue.exclusive; });
     }
+    result.readiness = node.readiness;
     return result;
 }
 

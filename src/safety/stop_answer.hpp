@@ -48,6 +48,7 @@ struct Stopping {
     std::optional<std::uint64_t> connections; ///< that end with it
     std::optional<std::size_t> leaders;       ///< of replicated queues, that go elsewhere
     std::optional<std::size_t> exclusive;     ///< queues of such connections, that end with them
+    std::optional<runner::Readiness> readiness{};
 };
 
 enum class Verdict { yes, no, unknown };
@@ -93,6 +94,7 @@ void add_unknown_objections(StopFacts const& facts, std::vector<Objection>& out)
 /// any moment.
 std::set<std::string> staying(health::Snapshot const& snapshot, StopQuestion const& question);
 
+inline constexpr char const* k_node_not_ready = "STOP-NODE-NOT-READY";
 inline constexpr char const* k_partition_handling = "STOP-PARTITION-HANDLING";
 
 /// "3 queues would lose their majority": what `count` objections of this code are about.

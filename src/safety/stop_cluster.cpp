@@ -91,6 +91,36 @@ void add_stream_coordinator(StopFacts const& facts, StopQuestion const& question
     }
 }
 
+/// Whether the stop takes a node from clients, and leaves them fewer ready ones than a majority.
+bool leaves_too_few_ready(health::Snapshot const& snapshot, StopQuestion const& question)
+{
+    auto const stays = staying(snapshot, question);
+    std::size_t ready = 0;
+    bool takes_one = false;
+    for (Node const& node : snapshot.nodes) {
+        ready += stays.contains(node.name) && !node.is_unready() ? 1U : 0U;
+        takes_one = takes_one || (question.nodes.contains(node.label()) && node.state == NodeState::running && !node.is_unready());
+    }
+    return takes_one && 2 * ready <= snapshot.nodes.size();
+}
+
+void add_unready_nodes(health::Snapshot const& snapshot, StopQuestion const& question, Severity severity,
+                       std::vector<Objection>& out)
+{
+    if (leaves_too_few_ready(snapshot, question) != (severity == Severity::critical)) {
+        return;
+    }
+    for (Node const& node : snapshot.nodes) {
+        if (node.is_unready() && !question.nodes.contains(node.label())) {
+            out.push_back({.code = k_node_not_ready,
+                           .severity = severity,
+                           .object = node.label(),
+                           .reason = node.readiness->reason,
+                           .remedy = "wait until it is ready, or find out why it is not: " + node.readiness->status_command});
+        }
+    }
+}
+
 } // namespace
 
 std::set<std::string> staying(health::Snapshot const& snapshot, StopQuestion const& question)
@@ -133,6 +163,7 @@ void add_cluster_objections(StopFacts const& facts, StopQuestion const& question
              .reason = fmt::format("those that would be left cannot be reached from here: {}", fmt::join(stays, ", ")),
              .remedy = "ask from a host that reaches them"});
     }
+    add_unready_nodes(snapshot, question, Severity::critical, out);
     auto const* const members = value_of(facts.members);
     auto const all = members != nullptr ? members->size() : snapshot.nodes.size();
     auto const needed = all / 2 + 1;
@@ -207,6 +238,7 @@ void add_present_objections(StopFacts const& facts, StopQuestion const& question
             break;
         }
     }
+    add_unready_nodes(snapshot, question, Severity::warning, out);
     std::vector<health::Finding> findings;
     health::add_cluster_findings(snapshot, findings);
     for (auto const& finding : findings) {
@@ -246,7 +278,7 @@ void add_unknown_objections(StopFacts const& facts, std::vector<Objection>& out)
                            .reason = gap.reason,
                            .remedy = gap.remedy});
         } else if (!gap.skipped && !gap.partial && // hidden vhosts: see below
-                   (gap.code == "QUEUE-DOWN" || gap.code == "PARTITION" || gap.code == "VIEWS-DISAGREE")) {
+                   (gap.code == "QUEUE-DOWN" || gap.code == "PARTITION" || gap.code == "VIEWS-DISAGREE" || gap.code == health::k_not_ready)) {
             add(gap.object.text(), gap.reason, gap.remedy);
         }
     }

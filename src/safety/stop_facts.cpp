@@ -47,6 +47,9 @@ StopFacts collect_stop_facts(health::CollectOptions options, http::Transport& tr
     StopFacts facts;
     facts.user = answers.user;
     facts.snapshot = health::assemble(answers);
+    if (options.ask_supervisors) {
+        options.ask_supervisors(facts.snapshot, health::Supervisors::of_containers, options.deadline, stop);
+    }
     facts.members = health::cluster_nodes(answers);
     for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
         if (answers.nodes[i].streams_need_it) {

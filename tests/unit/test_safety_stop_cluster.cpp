@@ -253,3 +253,19 @@ TEST_CASE("vhosts that the user may not see into may hold anything")
     one = the("STOP-NOT-KNOWN", unknown(facts));
     CHECK_THAT(one.reason, Contains("user lacks the monitoring tag"));
 }
+
+TEST_CASE("a ready node is not stopped while that leaves clients a minority of the pods", "[safety]")
+{
+    auto facts = test::stop_facts();
+    auto& nodes = facts.snapshot.nodes;
+    nodes[0].readiness = {.is_ready = false, .is_enforced = true, .reason = "its probe fails"};
+    CHECK(the("STOP-NODE-NOT-READY", of_cluster(facts, {.nodes = {"r2@h2"}})).severity == Severity::critical);
+    CHECK(of_cluster(facts, {.nodes = {"r1@h1"}}).empty());
+
+    nodes[1].readiness = nodes[0].readiness; // stopping it takes nothing from them
+    CHECK(of_cluster(facts, {.nodes = {"r2@h2"}}).empty());
+    CHECK(the("STOP-NODE-NOT-READY", present(facts, {.nodes = {"r2@h2"}})).severity == Severity::warning);
+
+    facts.snapshot.gaps = {health::gap_of(codes::Fact::readiness, "cluster", "forbidden")};
+    CHECK(the("STOP-NOT-KNOWN", unknown(facts)).reason == "forbidden");
+}
