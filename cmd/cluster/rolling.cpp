@@ -296,6 +296,9 @@ Script script_for(BrokerAccess& access, RollingReport const& plan, safety::StopF
         }
         step.lines.insert(step.lines.end(), planned.commands.begin(), planned.commands.end());
         step.lines.push_back(awaiting_line(planned.node, runner));
+        if (auto line = runner.describe_wait_for_ready(planned.node); !line.empty()) {
+            step.lines.push_back(std::move(line));
+        }
         script.steps.push_back(std::move(step));
     }
     if (!options.no_rebalance) {

@@ -1,6 +1,7 @@
 #include "maintenance/rolling.hpp"
 
 #include "base/units.hpp"
+#include "health/supervisors.hpp"
 #include "queues/members.hpp"
 
 #include <fmt/format.h>
@@ -58,6 +59,18 @@ bool was_restarted(RollingFacts const& facts, RollingWanted const& wanted, std::
     return facts.restarted.contains(name) || (node != nullptr && is_restarted(*node, snapshot.taken, wanted) == true);
 }
 
+/// The next node's clients need this one to take them.
+std::optional<Stuck> why_not_ready(Node const& node, health::Snapshot const& snapshot)
+{
+    if (health::is_awaited(node, snapshot)) {
+        return Stuck{node.name, "it runs, but " + node.readiness->reason,
+                     "Find out why: " + node.readiness->status_command};
+    }
+    auto const gap = std::ranges::find(snapshot.gaps, health::k_not_ready, &health::Gap::code);
+    return gap == snapshot.gaps.end() ? std::nullopt
+                                      : std::optional(Stuck{node.name, gap->reason, "Check it: rmqha monitor status"});
+}
+
 /// The first of the nodes that were restarted and do not have everything back yet.
 std::optional<Hold> hold_for_returning(RollingFacts const& facts, RollingWanted const& wanted)
 {
@@ -69,6 +82,9 @@ std::optional<Hold> hold_for_returning(RollingFacts const& facts, RollingWanted 
             return Hold{.why = {name, "it was started, but does not accept clients yet",
                                 fmt::format("Bring it back: rmqha failover recover {}", name)},
                         .returning = true};
+        }
+        if (auto const why = back ? why_not_ready(*node, snapshot) : std::nullopt) {
+            return Hold{.why = *why, .returning = true};
         }
         auto const behind = back ? behind_on(snapshot, name, wanted.lag_max) : std::vector<std::string>{};
         if (!behind.empty()) {

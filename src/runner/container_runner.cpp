@@ -194,6 +194,14 @@ public:
                    : line;
     }
 
+    std::string describe_wait_for_ready(std::string const& node) const override
+    {
+        return m_pods ? fmt::format("until {} | grep -q True; do sleep 2; done",
+                                    typed(m_tool->inspect(node, R"({.status.conditions[?(@.type=="Ready")].status})")))
+                      : fmt::format("while {} | grep -q starting; do sleep 2; done",
+                                    typed(m_tool->inspect(node, "{{with .State.Health}}{{.Status}}{{end}}")));
+    }
+
     std::string describe_offline(std::string const& node, std::vector<std::string> const& argv) const override
     {
         static std::string const placeholder = "IMAGE-OF-THE-CONTAINER";

@@ -170,6 +170,8 @@ public:
     /// The command line that a person would type here for the same, quoted for a shell.
     virtual std::string describe(std::string const& node, std::vector<std::string> const& argv) const = 0;
     virtual std::string describe(std::string const& node, Act act) const = 0;
+    /// The same for waiting until its pod is ready, or its container's health check has passed or failed; empty on a host.
+    virtual std::string describe_wait_for_ready(std::string const& /*node*/) const { return {}; }
     virtual std::string describe_offline(std::string const& node, std::vector<std::string> const& argv) const
     {
         return describe(node, argv);

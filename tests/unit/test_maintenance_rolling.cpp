@@ -70,6 +70,18 @@ TEST_CASE("no node is stopped before the last one is back with its replicas", "[
         CHECK_THAT(scene.told(), Contains("hold r1@h1: it was started, but does not accept clients yet"));
     }
     scene.node(1).uptime = 1min;
+    SECTION("its pod is not ready")
+    {
+        scene.wanted.nodes = {k_r1};
+        scene.node(1).readiness = {.is_ready = false, .is_enforced = true, .reason = "its probe fails"};
+        CHECK(scene.told() == "hold r1@h1: it runs, but its probe fails");
+    }
+    SECTION("that is not known")
+    {
+        scene.wanted.nodes = {k_r1};
+        scene.facts.brokers.snapshot.gaps = {health::gap_of(codes::Fact::readiness, "cluster", "forbidden")};
+        CHECK(scene.told() == "hold r1@h1: forbidden");
+    }
     SECTION("its member is offline")
     {
         scene.queue().online = std::vector<std::string>{k_r2, "r3@h3"};
