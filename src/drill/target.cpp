@@ -4,6 +4,7 @@
 #include "base/file.hpp"
 #include "base/random.hpp"
 #include "health/named_node.hpp"
+#include "health/supervisors.hpp"
 #include "health/unreached.hpp"
 
 #include <fmt/format.h>
@@ -21,6 +22,7 @@ namespace {
 constexpr auto k_look_time = 5s; // for all nodes to answer
 constexpr auto k_pause = 200ms;
 constexpr auto k_whole = 3min;  // after the user's own commands
+constexpr auto k_ready = 5min;  // for a probe that begins late
 constexpr auto k_settled = 30s; // before anything is broken: a busy node may miss a look, or several
 
 /// Empty when the node serves and sees all of the cluster; else what is missing.
@@ -53,6 +55,18 @@ std::string missing(health::Snapshot const& snapshot, std::vector<std::string> c
     return "";
 }
 
+/// Empty unless a pod or container is yet to become ready, or that is not known.
+std::string unready(health::Snapshot const& snapshot)
+{
+    for (auto const& node : snapshot.nodes) {
+        if (health::is_awaited(node, snapshot)) {
+            return fmt::format("{}: {}", node.label(), node.readiness->reason);
+        }
+    }
+    auto const gap = std::ranges::find(snapshot.gaps, health::k_not_ready, &health::Gap::code);
+    return gap == snapshot.gaps.end() ? "" : gap->reason;
+}
+
 /// Repeats `look` until it finds nothing missing, or for so long; returns what it found last.
 template <typename Look>
 std::string missing_after(base::milliseconds patience, base::Clock& clock, base::Stop const& stop, Look const& look)
@@ -71,21 +85,21 @@ bool is_role(std::string const& on)
     return on == "leader" || on == "follower" || on == "random";
 }
 
-/// Another fault, after whose repair the queues of others get their replicas back.
+/// Another fault, after whose repair the cluster becomes as good for others as it was.
 class RestoringFault final : public Fault {
 public:
-    RestoringFault(std::unique_ptr<Fault> fault, BystanderGuard& guard) : m_fault(std::move(fault)), m_guard(guard) {}
+    RestoringFault(std::unique_ptr<Fault> fault, std::function<void()> restore) : m_fault(std::move(fault)), m_restore(std::move(restore)) {}
 
     void begin() override { m_fault->begin(); }
     void mend() override
     {
         m_fault->mend();
-        m_guard.restore();
+        m_restore();
     }
 
 private:
     std::unique_ptr<Fault> m_fault;
-    BystanderGuard& m_guard;
+    std::function<void()> m_restore;
 };
 
 } // namespace
@@ -94,7 +108,7 @@ Target::Target(session::Session& session, TargetOptions const& options, std::uni
     : m_session(session),
       m_options(options),
       m_runner(std::move(runner)),
-      m_snapshots(session, {.queues = false, .stop = &m_never}),
+      m_snapshots(session, {.queues = false, .stop = &m_never, .supervisors = health::Supervisors::of_containers}),
       m_cluster(m_snapshots.take(session.clock.now() + k_look_time)),
       m_bystanders(session, options.bystanders)
 {
@@ -115,7 +129,8 @@ void Target::require_whole(base::Stop const& stop)
         m_cluster = m_snapshots.take(m_session.clock.now() + k_look_time);
         m_nodes.clear(); // one that did not tell its name before may do so now
         std::ranges::transform(m_cluster.nodes, std::back_inserter(m_nodes), &health::Node::label);
-        return missing(m_cluster, m_nodes, m_nodes);
+        auto const what = missing(m_cluster, m_nodes, m_nodes);
+        return what.empty() ? unready(m_cluster) : what;
     });
     if (!problem.empty()) {
         throw Error(ExitCode::unavailable, "the cluster is already degraded; not injecting another fault: " + problem,
@@ -195,7 +210,24 @@ std::unique_ptr<Fault> Target::fault(FaultKind kind, NodeGroup const& nodes)
                                          .stop = m_session.stop,
                                          .before_restart = [this] { m_bystanders.admit_restart(); },
                                          .warn = [this](auto const& text) { m_session.console.warn(text); }});
-    return std::make_unique<RestoringFault>(std::move(fault), m_bystanders);
+    return std::make_unique<RestoringFault>(std::move(fault), [this] {
+        m_bystanders.restore();
+        await_readiness();
+    });
+}
+
+void Target::await_readiness()
+{
+    if (std::ranges::none_of(m_cluster.nodes, [](auto const& node) { return node.readiness.has_value(); })) {
+        return;
+    }
+    auto const problem = missing_after(k_ready, m_session.clock, m_never, [&] {
+        return m_session.stop.requested() ? "" : unready(m_snapshots.take(m_session.clock.now() + k_look_time));
+    });
+    if (!problem.empty()) {
+        throw Error(ExitCode::unavailable, "the cluster did not recover in time: " + problem,
+                    "Check it with: rmqha failover detect");
+    }
 }
 
 void Target::await(std::vector<std::string> const& nodes, base::milliseconds patience)

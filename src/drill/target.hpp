@@ -51,7 +51,7 @@ public:
     std::string choose(std::string const& leader, std::vector<std::string> const& harmless);
 
     /// Of one node, or several at once. Call bystanders().admit() before it begins; its repair ends when other
-    /// clients' queues have their replicas back.
+    /// clients' queues have their replicas back, and all pods are ready.
     std::unique_ptr<Fault> fault(FaultKind kind, NodeGroup const& nodes);
     BystanderGuard& bystanders() noexcept { return m_bystanders; }
 
@@ -60,6 +60,7 @@ public:
 
 private:
     void await(std::vector<std::string> const& nodes, base::milliseconds patience);
+    void await_readiness();
 
     session::Session& m_session;
     TargetOptions const& m_options;
