@@ -88,7 +88,7 @@ Decision whole(Facts const& facts, Wanted const& wanted)
         return wait_or_stuck(facts, {facts.no_cluster_id, "cannot read its cluster ID",
                                      "Check its log, and run the same command again."});
     }
-    return Done{};
+    return wait_for_readiness(facts).value_or(Done{});
 }
 
 /// Whether replicas can be checked and added: every member of the cluster serves.

@@ -33,7 +33,8 @@ std::optional<Stuck> objection_among(std::vector<health::Finding> const& finding
     auto checks = health::checks();
     std::erase_if(checks, [](health::Check const& check) { return !topics.contains(check.name); });
     auto codes = health::codes_of(checks);
-    codes.erase("QUEUE-CRITICAL"); // a queue on one or two nodes never has a replica to spare
+    codes.erase("QUEUE-CRITICAL");    // a queue on one or two nodes never has a replica to spare
+    codes.erase(health::k_not_ready); // see wait_for_readiness()
     auto const is_member = [&](std::string const& name) {
         return std::ranges::any_of(facts.serving(), [&](Node const* node) { return contains(node->members, name); });
     };
@@ -63,7 +64,8 @@ HealthCheck make_health_check(session::Session& session, std::vector<std::string
             auto const snapshot =
                 health::Snapshots(session, {.traffic = false,
                                             .flow = health::FlowOptions{.thresholds = rules.thresholds},
-                                            .certificates = true})
+                                            .certificates = true,
+                                            .supervisors = health::Supervisors::of_containers})
                     .take(session.clock.now() + k_snapshot_time);
             auto const findings = health::findings_of(snapshot, rules);
             if (std::ranges::none_of(findings, health::turns_clients_away)) {

@@ -1,6 +1,7 @@
 #include "recover/pod_decision.hpp"
 
 #include "orchestrator/obstacles.hpp"
+#include "recover/replica_decision.hpp"
 
 #include <fmt/format.h>
 
@@ -37,6 +38,27 @@ std::optional<Wait> wait_for_pod(Facts const& facts, Node const& node)
         return std::nullopt;
     }
     return Wait{node.name, progress_of(facts.orchestrator, node.name)};
+}
+
+std::optional<Decision> wait_for_readiness(Facts const& facts)
+{
+    auto const nodes = facts.serving();
+    std::vector<runner::Readiness> all;
+    std::ranges::transform(nodes, std::back_inserter(all), [](Node const* node) {
+        bool const is_drained = contains(node->drained.known(), node->name);
+        return (node->supervision && !is_drained ? node->supervision->readiness : std::nullopt)
+            .value_or(runner::Readiness{});
+    });
+    for (std::size_t i = 0; i < nodes.size() && !runner::is_check_broken(all); ++i) {
+        if (all[i].is_early) {
+            return Wait{nodes[i]->name, all[i].reason};
+        }
+        if (!all[i].is_ready) {
+            return wait_or_stuck(
+                facts, {nodes[i]->name, "it runs, but " + all[i].reason, "Find out why: " + all[i].status_command});
+        }
+    }
+    return std::nullopt;
 }
 
 std::optional<Stuck> stuck_at_removed_pods(Facts const& facts, std::vector<std::string> const& given_up)

@@ -11,6 +11,9 @@ std::optional<Stuck> stuck_at_obstacle(Facts const& facts, Wanted const& wanted)
 /// For a node whose pod is on its way in or out.
 std::optional<Wait> wait_for_pod(Facts const& facts, Node const& node);
 
+/// For a node that serves, while its pod is not ready or its container not healthy.
+std::optional<Decision> wait_for_readiness(Facts const& facts);
+
 /// For nodes that were given up, and whose pods the StatefulSet no longer wants.
 std::optional<Stuck> stuck_at_removed_pods(Facts const& facts, std::vector<std::string> const& given_up);
 

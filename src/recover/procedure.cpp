@@ -26,6 +26,9 @@ public:
 
     Decision next() override
     {
+        if (auto wait = wait_for_first_probe()) {
+            return *std::move(wait);
+        }
         update();
         auto const& tried = m_lookout.tried();
         if (needs_census(m_facts, m_wanted, tried)) {
@@ -71,6 +74,22 @@ public:
     }
 
 private:
+    /// That can take minutes, in which a full look would start RabbitMQ's tools in every pod, again and again.
+    std::optional<Wait> wait_for_first_probe() const
+    {
+        if (m_awaited.empty() || !m_facts.node(m_awaited).serves || !m_facts.node(m_awaited).container) {
+            return std::nullopt;
+        }
+        try {
+            auto const now = m_world.runner.status(m_awaited, look_until(m_world), m_world.stop).supervision;
+            if (now && now->readiness && now->readiness->is_early && now->run == m_facts.node(m_awaited).supervision.value_or(runner::Supervision{}).run) {
+                return Wait{m_awaited, now->readiness->reason};
+            }
+        } catch (base::Error const&) { // the full look will say why
+        }
+        return std::nullopt;
+    }
+
     /// While one is waited for, looks only at those that do not serve; at all once one of them does.
     void update()
     {

@@ -521,3 +521,15 @@ TEST_CASE("--lost warns of the messages on a node that serves apart from the sur
     facts.node(k_c).running = {k_c};
     CHECK_THAT(remedy(), Contains("rabbit@a may hold messages that exist nowhere else"));
 }
+
+TEST_CASE("a recovery ends only when the pods are ready, and waits for a probe that begins late", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    facts.settled = true;
+    CHECK_FALSE(wait_for_readiness(facts));
+    auto& readiness = facts.node(k_b).supervision.emplace().readiness.emplace();
+    readiness = {.is_ready = false, .is_enforced = true, .is_early = true, .reason = "its probe fails"};
+    CHECK(std::holds_alternative<recover::Wait>(next_step(facts, {}, {})));
+    readiness.is_early = false;
+    CHECK(std::get<recover::Stuck>(next_step(facts, {}, {})).reason == "it runs, but its probe fails");
+}
