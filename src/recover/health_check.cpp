@@ -61,12 +61,14 @@ HealthCheck make_health_check(session::Session& session, std::vector<std::string
         doubts.clear();
         try {
             auto const rules = health::rules_of(session.settings());
-            auto const snapshot =
-                health::Snapshots(session, {.traffic = false,
-                                            .flow = health::FlowOptions{.thresholds = rules.thresholds},
-                                            .certificates = true,
-                                            .supervisors = health::Supervisors::of_containers})
-                    .take(session.clock.now() + k_snapshot_time);
+            health::Snapshots snapshots(session, {.traffic = false,
+                                                  .flow = health::FlowOptions{.thresholds = rules.thresholds},
+                                                  .certificates = true,
+                                                  .supervisors = health::Supervisors::of_containers});
+            auto snapshot = snapshots.take(session.clock.now() + k_snapshot_time);
+            if (snapshot.tunnel_failure) { // a port-forward to a pod that has been replaced fails once, and is closed
+                snapshot = snapshots.take(session.clock.now() + k_snapshot_time);
+            }
             auto const findings = health::findings_of(snapshot, rules);
             if (std::ranges::none_of(findings, health::turns_clients_away)) {
                 if (auto const refusal = refused_login(session, snapshot)) {
