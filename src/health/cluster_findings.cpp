@@ -64,7 +64,10 @@ void add_different_clusters(Snapshot const& snapshot, std::vector<Finding>& out)
         }
     }
     std::vector<std::string> parts;
-    if (different.size() > 1) {
+    bool const is_no_cluster = are_all_separate(snapshot);
+    if (is_no_cluster) {
+        parts.push_back(fmt::format("each of the {} is a broker of its own, with its own queues", snapshot.nodes.size()));
+    } else if (different.size() > 1) {
         for (auto const& [name, who] : different) {
             parts.push_back(fmt::format("{} belongs to \"{}\"", joined(who), name));
         }
@@ -76,9 +79,13 @@ void add_different_clusters(Snapshot const& snapshot, std::vector<Finding>& out)
     out.push_back(
         {"VIEWS-DISAGREE", Severity::critical, "cluster",
          fmt::format("nodes belong to different clusters: {}", fmt::join(parts, "; ")),
-         "leave out the nodes that belong elsewhere. If some have lost their data, reset none by hand; this finds the "
-         "side that has the data: rmqha failover recover --cluster --dry-run",
+         is_no_cluster
+             ? "if they are meant to be one cluster, turn on peer discovery, which some Helm charts leave off. It "
+               "applies only to empty nodes; join each of the others: rmqha cluster join NODE --to NODE"
+             : "leave out the nodes that belong elsewhere. If some have lost their data, reset none by hand; this finds "
+               "the side that has the data: rmqha failover recover --cluster --dry-run",
          "different clusters"});
+    out.back().covers = {"PARTITION"}; // no node reports one, but to clients it is the same
 }
 
 void add_metadata_minority(Snapshot const& snapshot, std::vector<Finding>& out)

@@ -220,8 +220,10 @@ private:
         if (is_cluster_of_its_own(found.node, m_snapshot)) {
             found.why = fmt::format("runs as a separate cluster from {}: {}", fmt::join(found.apart, ", "),
                                     knows_no_member(found.node) ? "it knows no other member" : "different cluster ID");
-            found.remedy = "reset no node by hand; this finds the side that has the data: rmqha failover recover "
-                           "--cluster --dry-run";
+            found.remedy = are_all_separate(m_snapshot)
+                               ? remedy_among(m_findings, "cluster", {"VIEWS-DISAGREE"})
+                               : "reset no node by hand; this finds the side that has the data: rmqha failover recover "
+                                 "--cluster --dry-run";
             return;
         }
         found.why = fmt::format("does not see {}, and vice versa", fmt::join(found.apart, ", "));
@@ -352,8 +354,16 @@ bool is_cluster_of_its_own(Node const& node, Snapshot const& snapshot)
     return std::ranges::any_of(snapshot.nodes, [&](Node const& peer) {
         bool const outnumbers =
             !node.cluster_id.empty() && !peer.cluster_id.empty() && with_id(peer.cluster_id) > with_id(node.cluster_id);
-        return outnumbers || (knows_no_member(node) && peer.view && peer.view->members.size() > 1);
+        bool const is_another = peer.view && (peer.view->members.size() > 1 ||
+                                              (knows_no_member(peer) && node.view && peer.view->members != node.view->members));
+        return outnumbers || (knows_no_member(node) && is_another);
     });
+}
+
+bool are_all_separate(Snapshot const& snapshot)
+{
+    return !snapshot.nodes.empty() && std::ranges::all_of(snapshot.nodes, knows_no_member) &&
+           is_cluster_of_its_own(snapshot.nodes.front(), snapshot);
 }
 
 std::optional<Minority> minority_of(Snapshot const& snapshot)

@@ -68,8 +68,10 @@ struct Detection {
 bool refuses_login(Node const& node, Snapshot const& snapshot);
 
 /// Whether the node was reset, or never joined: most nodes have another cluster ID, or it knows no other member
-/// although another node does. Pure.
+/// although there is another node. Pure.
 bool is_cluster_of_its_own(Node const& node, Snapshot const& snapshot);
+/// Whether there are several nodes, and none has joined another. Pure.
+bool are_all_separate(Snapshot const& snapshot);
 
 /// The most nodes that run and see each other, where they are no majority of the cluster.
 struct Minority {

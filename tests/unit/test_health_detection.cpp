@@ -1,4 +1,5 @@
 #include "health/detection.hpp"
+#include "health/report.hpp"
 #include "support/catch.hpp"
 #include "support/health_samples.hpp"
 
@@ -331,4 +332,20 @@ TEST_CASE("conditions are called the same both ways")
         CHECK(health::condition_of(to_string(condition)) == condition);
     }
     CHECK_FALSE(health::condition_of("fine"));
+}
+
+TEST_CASE("separate brokers are no cluster, also for the check of partitions, and the network is not blamed")
+{
+    auto snapshot = test::healthy_snapshot();
+    for (auto& node : snapshot.nodes) {
+        node.view = health::View{{node.name}, "management", {node.name}};
+    }
+    auto const findings = health::make_report(snapshot, health::chosen_checks({"partitions"}), {}).findings;
+    REQUIRE(findings.size() == 1);
+    CHECK(findings[0].severity == health::Severity::critical);
+    CHECK_THAT(findings[0].remedy, Catch::Contains("peer discovery"));
+    CHECK(health::detect(snapshot).nodes[2].remedy == findings[0].remedy);
+
+    snapshot.nodes = {snapshot.nodes[0], snapshot.nodes[0]}; // two addresses of one node
+    CHECK_FALSE(health::are_all_separate(snapshot));
 }
