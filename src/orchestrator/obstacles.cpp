@@ -55,17 +55,21 @@ std::optional<Obstacle> deadlock(Facts const& facts, std::string const& node, Se
         !member.claim_age || 2 * existing > std::ssize(facts.members)) {
         return std::nullopt;
     }
-    return Obstacle{.kind = Obstacle::Kind::deadlock,
-                    .node = node,
-                    .reason = fmt::format("StatefulSet {} is OrderedReady: it creates this pod only when {} is ready, "
-                                          "which it is not while it waits for the other nodes",
-                                          set.name, facts.members.at(*earlier).pod),
-                    .remedy = fmt::format("create the StatefulSet again with podManagementPolicy Parallel, which keeps "
-                                          "its pods and claims; set that in {}, too",
-                                          set.helm_release.empty() ? "your manifest"
-                                                                   : "the values of Helm release " + set.helm_release),
-                    .commands = make_parallel(facts),
-                    .waits_for = *earlier};
+    return Obstacle{
+        .kind = Obstacle::Kind::deadlock,
+        .node = node,
+        .reason = fmt::format("StatefulSet {} is OrderedReady: it creates this pod only when {} is ready, "
+                              "which it is not while it waits for the other nodes",
+                              set.name, facts.members.at(*earlier).pod),
+        .remedy = fmt::format(
+            "create the StatefulSet again with podManagementPolicy Parallel, which keeps "
+            "its pods and claims; {}",
+            set.helm_release.empty()
+                ? "set that in your manifest, too"
+                : fmt::format("from then on, upgrade Helm release {} with --set podManagementPolicy=Parallel",
+                              set.helm_release)),
+        .commands = make_parallel(facts),
+        .waits_for = *earlier};
 }
 
 /// While another pod is on its way back, or has just arrived, the hook does what it is for.

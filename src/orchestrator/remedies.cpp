@@ -31,15 +31,36 @@ Lines pause_operator(StatefulSet const& set)
                         set.operator_cluster)};
 }
 
+/// Prints the set with these members of its spec, in JSON, changed.
+std::string changed_manifest(StatefulSet const& set, std::string_view spec)
+{
+    return fmt::format(
+        R"({0} get statefulset {1} -o yaml | {0} patch --local -f - --type merge -p '{{{2}"spec":{{{3}}}}}' -o yaml)",
+        set.kubectl, set.name, set.applier.empty() ? "" : R"("metadata":{"resourceVersion":null,"uid":null},)", spec);
+}
+
+/// A change under any other name takes the field from Helm, whose next upgrade then fails with a conflict.
+std::string applying(StatefulSet const& set, std::string_view file)
+{
+    return fmt::format("{} apply --server-side --field-manager {} --force-conflicts -f {}", set.kubectl,
+                       base::shell_word(set.applier), file);
+}
+
 std::string wanting(StatefulSet const& set, std::set<int> const& ordinals)
 {
     auto const first = *ordinals.begin();
     auto const replicas = *ordinals.rbegin() - first + 1;
-    return first == set.first_ordinal
-               ? fmt::format("{} scale statefulset {} --replicas {}", set.kubectl, set.name, replicas)
-               : fmt::format(
-                     R"({} patch statefulset {} --type merge -p '{{"spec":{{"replicas":{},"ordinals":{{"start":{}}}}}}}')",
-                     set.kubectl, set.name, replicas, first);
+    auto more = first == set.first_ordinal ? "" : fmt::format(R"(,"ordinals":{{"start":{}}})", first);
+    if (set.deletes_claims && replicas < set.replicas) {
+        more += R"(,"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"})";
+    }
+    auto const spec = fmt::format(R"("replicas":{}{})", replicas, more);
+    if (!set.applier.empty()) {
+        return fmt::format("{} | {}", changed_manifest(set, spec), applying(set, "-"));
+    }
+    return more.empty() ? fmt::format("{} scale statefulset {} --replicas {}", set.kubectl, set.name, replicas)
+                        : fmt::format(R"({} patch statefulset {} --type merge -p '{{"spec":{{{}}}}}')", set.kubectl,
+                                      set.name, spec);
 }
 
 /// `pod`: in JSON.
@@ -103,10 +124,14 @@ Lines make_parallel(Facts const& facts)
 {
     auto const& set = facts.set.value();
     auto lines = pause_operator(set);
-    append(lines, {fmt::format(R"({0} get statefulset {1} -o yaml | {0} patch --local -f - --type merge )"
-                               R"(-p '{{"spec":{{"podManagementPolicy":"Parallel"}}}}' -o yaml > {1}-parallel.yaml)",
-                               set.kubectl, set.name),
-                   fmt::format("{} replace --force --cascade=orphan -f {}-parallel.yaml", set.kubectl, set.name)});
+    auto const file = set.name + "-parallel.yaml";
+    lines.push_back(fmt::format("{} > {}", changed_manifest(set, R"("podManagementPolicy":"Parallel")"), file));
+    if (set.applier.empty()) {
+        lines.push_back(fmt::format("{} replace --force --cascade=orphan -f {}", set.kubectl, file));
+    } else {
+        append(lines,
+               {fmt::format("{} delete statefulset {} --cascade=orphan", set.kubectl, set.name), applying(set, file)});
+    }
     return lines;
 }
 

@@ -156,6 +156,10 @@ Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptie
     if (auto lines = facts.orchestrator.set ? keep_only(facts.orchestrator, survivors) : orchestrator::Lines{};
         !lines.empty()) {
         lines.push_back(rescue);
+        stuck.remedy +=
+            facts.orchestrator.set->deletes_claims
+                ? "Scaling down would delete claims, so this sets whenScaled to Retain; set it back when all is over. "
+                : "";
         stuck.remedy += "Remove the other pods, and go on without them:" + orchestrator::shown(lines);
     } else {
         stuck.remedy += fmt::format("Stop {}, and go on without {}: {}", fmt::join(gone, " and "),

@@ -88,7 +88,7 @@ public:
         auto const get = [&](Words const& what) { return run(kubectl({{"get"}, what, {"-o", "json"}})); };
         auto const name = set_name_of(pod(node));
         SetListing listing{};
-        listing.set = name.empty() ? "" : get({"statefulset", name, "--ignore-not-found"});
+        listing.set = name.empty() ? "" : get({"statefulset", name, "--ignore-not-found", "--show-managed-fields"});
         auto const selector = selector_of(listing.set);
         if (selector.empty()) {
             return std::nullopt;

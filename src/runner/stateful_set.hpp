@@ -45,6 +45,8 @@ struct StatefulSet {
     bool hook_needs_peers = false;      ///< the preStop hook waits until the other nodes have a majority
     std::string operator_cluster{};     ///< the RabbitmqCluster that owns it
     std::string helm_release{};
+    std::string applier{}; ///< the field manager that applies it on the server's side, as Helm 4 does; empty: none
+    bool deletes_claims = false; ///< of the pods that it is scaled down by
     std::string claim_template{};
     std::vector<std::string> config_maps{}; ///< that its pods mount
     std::vector<SetMember> members{};       ///< those that have a pod or a claim

@@ -191,10 +191,17 @@ StatefulSet read_stateful_set(SetListing const& listing, PodLayout const& layout
                     .startup_needs_all = needs_target_size(part_at(container, "/startupProbe")),
                     .hook_needs_peers = hook.find("await_online_") != std::string::npos,
                     .helm_release = text_at(described, "/metadata/annotations/meta.helm.sh~1release-name"),
+                    .deletes_claims =
+                        text_at(described, "/spec/persistentVolumeClaimRetentionPolicy/whenScaled") == "Delete",
                     .config_maps = config_maps_in(part_at(pod, "/spec/volumes"))};
     for (auto const& owner : part_at(described, "/metadata/ownerReferences")) {
         if (text_at(owner, "/kind") == "RabbitmqCluster") {
             set.operator_cluster = text_at(owner, "/name");
+        }
+    }
+    for (auto const& fields : part_at(described, "/metadata/managedFields")) {
+        if (text_at(fields, "/operation") == "Apply" && !part_at(fields, "/fieldsV1/f:spec/f:selector").is_null()) {
+            set.applier = text_at(fields, "/manager");
         }
     }
     auto const data = data_directory(layout.data, [&](auto const& name) { return variable_of(container, name, {}); });

@@ -533,3 +533,15 @@ TEST_CASE("a recovery ends only when the pods are ready, and waits for a probe t
     readiness.is_early = false;
     CHECK(std::get<recover::Stuck>(next_step(facts, {}, {})).reason == "it runs, but its probe fails");
 }
+
+TEST_CASE("a set that Helm applies is changed in Helm's name, and is scaled down without losing claims", "[recover]")
+{
+    auto facts = cluster_in_pods().orchestrator;
+    facts.set->deletes_claims = true;
+    CHECK_THAT(keep_only(facts, {k_a}).front(), Contains(R"("whenScaled":"Retain")"));
+    CHECK_THAT(scale_up(facts).front(), !Contains("Retain"));
+    facts.set->applier = "helm";
+    for (auto const& line : {keep_only(facts, {k_a}).front(), scale_up(facts).front(), make_parallel(facts).back()}) {
+        CHECK_THAT(line, Contains("apply --server-side --field-manager helm"));
+    }
+}

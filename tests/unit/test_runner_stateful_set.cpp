@@ -9,8 +9,12 @@ TEST_CASE("a StatefulSet is read with its pods, claims and Services", "[runner]"
 {
     using State = runner::SetMember::State;
     runner::SetListing const listing{
-        .set = R"({"metadata": {"name": "mq", "ownerReferences": [{"kind": "RabbitmqCluster", "name": "shop"}]},
-            "spec": {"replicas": 2, "ordinals": {"start": 1}, "selector": {"matchLabels": {"app": "mq"}},
+        .set = R"({"metadata": {"name": "mq", "managedFields": [
+            {"manager": "helm", "operation": "Apply", "fieldsV1": {"f:spec": {"f:selector": {}}}},
+            {"manager": "scaler", "operation": "Apply", "fieldsV1": {"f:spec": {"f:replicas": {}}}}],
+            "ownerReferences": [{"kind": "RabbitmqCluster", "name": "shop"}]},
+            "spec": {"persistentVolumeClaimRetentionPolicy": {"whenScaled": "Delete"},
+            "replicas": 2, "ordinals": {"start": 1}, "selector": {"matchLabels": {"app": "mq"}},
             "volumeClaimTemplates": [{"metadata": {"name": "logs"}}, {"metadata": {"name": "data"}}],
             "template": {"metadata": {"labels": {"app": "mq"}}, "spec": {"containers": [{"name": "c",
             "readinessProbe": {"tcpSocket": {"port": "amqp"}}, "volumeMounts": [{"name": "data", "mountPath": "/d"}]}]}}}})",
@@ -31,6 +35,7 @@ TEST_CASE("a StatefulSet is read with its pods, claims and Services", "[runner]"
     CHECK(runner::selector_of(listing.set) == "app=mq");
     CHECK((set.is_ordered && set.readiness_needs_peers && !set.hook_needs_peers && !set.wants(0) && set.wants(2)));
     CHECK(set.operator_cluster == "shop");
+    CHECK((set.applier == "helm" && set.deletes_claims));
     CHECK(set.members.size() == 3);
     CHECK((set.member("mq-0").state == State::absent && set.member("mq-0").claim_age == 5min));
     CHECK((set.member("mq-1").state == State::terminating && set.member("mq-1").terminating_for == 5min));
