@@ -130,9 +130,12 @@ std::string upgrade_page(UpgradeReport const& report, output::Layout layout)
     }
     if (upgrade.verdict == Verdict::yes && !upgrade.done) {
         auto const next = upgrade.steps.size() < 2 ? to_string(upgrade.to) : to_string(upgrade.steps.front().series);
-        auto const advice = fmt::format("→ next: back up the definitions, because an upgrade cannot be undone; then: "
-                                        "rmqha cluster rolling-upgrade --to {} --hook COMMAND",
-                                        next);
+        auto const how = report.in_pods
+                             ? fmt::format("set an image of {} in the Helm values, manifest or RabbitmqCluster; "
+                                           "when all pods run it: rmqha cluster enable-flags",
+                                           next)
+                             : fmt::format("rmqha cluster rolling-upgrade --to {} --hook COMMAND", next);
+        auto const advice = "→ next: back up the definitions, because an upgrade cannot be undone; then: " + how;
         text += "\n" + wrapped(base::as_typed(advice, report.reach), layout.width, 2) + "\n";
     }
     return text;

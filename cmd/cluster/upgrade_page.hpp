@@ -17,6 +17,7 @@ struct UpgradeReport {
     std::chrono::system_clock::time_point taken{};
     maintenance::Upgrade upgrade;
     base::Reach reach{};
+    bool in_pods = false;
 };
 
 /// The verdict on the next step, all steps, and what has to be done before each. Pure.

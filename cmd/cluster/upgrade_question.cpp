@@ -126,7 +126,8 @@ UpgradeReport ask_for_upgrade(Context& context, UpgradeQuestion const& question)
     return {.cluster = snapshot.cluster_name.empty() ? context.settings().context : snapshot.cluster_name,
             .taken = context.clock.wall(),
             .upgrade = std::move(upgrade),
-            .reach = reach};
+            .reach = reach,
+            .in_pods = runs_in_pods(context)};
 }
 
 } // namespace rmqha::cmd
