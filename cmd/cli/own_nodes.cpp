@@ -7,6 +7,7 @@
 
 #include "config/configuration.hpp"
 #include "orchestrator/obstacles.hpp"
+#include "runner/make.hpp"
 
 #include <fmt/format.h>
 
@@ -47,11 +48,39 @@ HostWay way_to_hosts(Context& context)
             .follows_current_context = !pinned};
 }
 
+runner::Consent consent_of(Context& context)
+{
+    return [&context](std::string const& node, std::string const& lack) {
+        context.console.warn(fmt::format("{} may be killed if one of RabbitMQ's tools runs beside it: {}", node, lack));
+        try {
+            return context.confirmed("run it there all the same");
+        } catch (base::Error const& error) { // nobody can be asked
+            context.console.warn(fmt::format("{}. {}", error.what(), error.hint()));
+            return false;
+        }
+    };
+}
+
+/// Whether the runner works in the very pods that the nodes' addresses are forwarded to.
+bool has_forwarded_pods(Context& context, runner::Runner const& runner)
+{
+    if (!runs_in_pods(context) || !runner::forwards_to_pods(context.configuration())) {
+        return false;
+    }
+    return std::ranges::all_of(context.settings().nodes, [&](config::Node const& node) {
+        return !node.name.empty() && runner.pod(node.name) == node.host.substr(0, node.host.find('.'));
+    });
+}
+
 } // namespace
 
 void require_own_nodes(Context& context, runner::Runner& runner, maintenance::Proof proof)
 {
     if (runs_local_cluster(context)) { // its addresses and its processes are in the same manifest
+        return;
+    }
+    if (has_forwarded_pods(context, runner)) {
+        runner.set_consent(consent_of(context));
         return;
     }
     if (runs_in_pods(context)) {
@@ -62,6 +91,7 @@ void require_own_nodes(Context& context, runner::Runner& runner, maintenance::Pr
                           "Nothing was changed. Remedy: " + renamed.front().remedy);
     }
     health::Snapshot snapshot;
+    bool lacks_room = false;
     auto const ask = [&] {
         context.console.progress("checking that the hosts run this cluster's nodes");
         auto seen = seen_nodes(context, k_identity_snapshot_time);
@@ -70,9 +100,14 @@ void require_own_nodes(Context& context, runner::Runner& runner, maintenance::Pr
             runner,
             {.snapshot = snapshot, .names = seen.names, .deadline = context.clock.now() + k_identity_hosts_time},
             context.clock, context.stop);
+        lacks_room = std::ranges::any_of(answers, &maintenance::HostAnswer::lacks_room);
         return judge_identity(snapshot, answers, proof);
     };
     auto verdict = ask();
+    runner.set_consent(consent_of(context));
+    if (verdict.kind == IdentityVerdict::Kind::silent && lacks_room) {
+        verdict = ask();
+    }
     if (verdict.kind == IdentityVerdict::Kind::foreign) { // what is reported of a node that has just restarted is old
         context.clock.sleep_until(context.clock.now() + k_statistics_refresh, context.stop);
         verdict = ask();

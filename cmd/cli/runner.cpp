@@ -82,8 +82,9 @@ std::unique_ptr<runner::Runner> host_runner(session::Session& context, config::S
                           "Leave these options out.");
     }
     using Tool = runner::Containers::Tool;
-    return runner::make_container_runner(
-        runner::containers_of(configuration, kind == "docker" ? Tool::docker : Tool::kubectl));
+    auto containers = runner::containers_of(configuration, kind == "docker" ? Tool::docker : Tool::kubectl);
+    containers.warn = [&console = context.console](std::string const& text) { console.warn(text); };
+    return runner::make_container_runner(containers);
 }
 
 /// The context's nodes, which are called `names`; those of a local cluster with their numbers.

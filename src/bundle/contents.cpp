@@ -50,14 +50,21 @@ std::string period_of(std::string const& log)
     return last ? fmt::format(", {} to {}", base::format_time(*first), base::format_time(*last)) : "";
 }
 
+struct NodeSettings {
+    maintenance::NodeConfig config;
+    std::string lack_of_memory{}; ///< why only its usual file was read
+};
+
 /// A node that is down cannot say what it reads.
-maintenance::NodeConfig settings_of_node(runner::Runner& runner, std::string const& node, base::TimePoint deadline,
-                                         base::Stop const& stop)
+NodeSettings settings_of_node(runner::Runner& runner, std::string const& node, base::TimePoint deadline,
+                              base::Stop const& stop)
 {
     auto const now = std::chrono::steady_clock::now();
     auto const answer = maintenance::read_node_configs(runner, {node}, now + (deadline - now) / 2, stop);
-    auto const* const configs = management::value_of(answer);
-    return configs != nullptr ? configs->front() : maintenance::read_config_files(runner, node, deadline, stop);
+    if (auto const* const configs = management::value_of(answer)) {
+        return {configs->front()};
+    }
+    return {maintenance::read_config_files(runner, node, deadline, stop), runner.lack_of_memory(node, deadline, stop)};
 }
 
 } // namespace
@@ -88,7 +95,7 @@ void Contents::add_definitions(base::TimePoint deadline)
 void Contents::add_hosts(std::shared_ptr<runner::Runner> const& runner, std::vector<std::string> const& nodes,
                          std::uint64_t log_bytes, base::TimePoint deadline)
 {
-    std::vector<std::future<maintenance::NodeConfig>> configs;
+    std::vector<std::future<NodeSettings>> configs;
     for (auto const& node : nodes) {
         configs.push_back(
             std::async(std::launch::async, [&] { return settings_of_node(*runner, node, deadline, m_session.stop); }));
@@ -98,7 +105,7 @@ void Contents::add_hosts(std::shared_ptr<runner::Runner> const& runner, std::vec
     }
     for (std::size_t i = 0; auto const& node : nodes) {
         attempt("settings of " + node, [&] {
-            auto const config = configs[i++].get();
+            auto const [config, lack] = configs[i++].get();
             std::string text;
             std::string file;
             for (auto const& setting : config.settings) {
@@ -111,6 +118,9 @@ void Contents::add_hosts(std::shared_ptr<runner::Runner> const& runner, std::vec
             };
             std::ranges::for_each(config.unchecked, leave_out);
             std::ranges::for_each(config.definitions, leave_out);
+            if (!lack.empty()) {
+                throw base::Error(base::ExitCode::partial, "only rabbitmq.conf was read, without rabbitmqctl: " + lack);
+            }
         });
     }
 }

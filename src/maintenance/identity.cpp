@@ -69,6 +69,7 @@ HostAnswer ask_for_identity(runner::Runner& runner, IdentityQuestion const& ques
         answer.identity = finished.status == 0 ? parse_identity(finished.output) : std::nullopt;
         answer.problem = answer.identity ? "" : "rabbitmqctl: " + runner::complaint_in(finished);
     } catch (base::Error const& error) {
+        answer.lacks_room = dynamic_cast<runner::NoRoom const*>(&error) != nullptr;
         answer.problem = error.code() == base::ExitCode::timeout ? "no answer in time" : error.what();
         if (answer.problem.starts_with(answer.node + ": ")) {
             answer.problem.erase(0, answer.node.size() + 2);

@@ -286,6 +286,9 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
 /// Those that were given up are left alone until the others serve, and one by one: they must not find each other.
 Decision step_for_all(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
+    if (auto const stuck = stuck_at_full_container(facts)) {
+        return stuck_at_obstacle(facts, wanted).value_or(*stuck);
+    }
     for (auto const& node : facts.nodes) { // else it would pass for a node that has lost its data
         if (node.renaming && !contains(wanted.lost, node.name) && !(wanted.replace && wanted.node == node.name)) {
             return *stuck_at_host_fault(node);

@@ -47,6 +47,7 @@ struct Node {
     Life life;                                    ///< by its log; that a running one is stopped, by its own word
     /// Why its own tools tell nothing of it; empty: they do, or were not asked.
     std::string no_answer;
+    bool lacks_room = false; ///< that is why: see runner::NoRoom
     std::string no_log;     ///< why its log cannot be read; empty: it can
     std::string output{};   ///< of its last start, outside its log; read when that may have failed
     std::string last_words; ///< of that output

@@ -288,6 +288,7 @@ private:
             m_node.no_answer = "cannot read their answer";
         } catch (base::Error const& error) {
             m_node.no_answer = error.what();
+            m_node.lacks_room = dynamic_cast<runner::NoRoom const*>(&error) != nullptr;
         }
     }
 

@@ -30,6 +30,18 @@ std::optional<Stuck> stuck_at_obstacle(Facts const& facts, Wanted const& wanted)
     return std::nullopt;
 }
 
+std::optional<Stuck> stuck_at_full_container(Facts const& facts)
+{
+    auto const full = std::ranges::find(facts.nodes, true, &Node::lacks_room);
+    if (full == facts.nodes.end()) {
+        return std::nullopt;
+    }
+    return Stuck{
+        full->name, "it cannot be checked, for lack of memory in its container, so no step is known to be safe",
+        "Raise the container's memory limit, or free memory: rmqha monitor usage\nWithout --dry-run, rmqha asks "
+        "whether to run RabbitMQ's tools there all the same. For the state of the nodes: rmqha failover detect"};
+}
+
 std::optional<Wait> wait_for_pod(Facts const& facts, Node const& node)
 {
     auto const* const member = facts.orchestrator.member(node.name);

@@ -8,6 +8,9 @@ namespace rmqha::recover {
 /// For the first obstacle of these nodes that concerns `wanted`.
 std::optional<Stuck> stuck_at_obstacle(Facts const& facts, Wanted const& wanted);
 
+/// For a node that could not be asked, because its container has no room for RabbitMQ's tools.
+std::optional<Stuck> stuck_at_full_container(Facts const& facts);
+
 /// For a node whose pod is on its way in or out.
 std::optional<Wait> wait_for_pod(Facts const& facts, Node const& node);
 

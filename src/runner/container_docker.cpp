@@ -137,6 +137,7 @@ private:
         if (auto const limit = described.value("/HostConfig/Memory"_json_pointer, std::uint64_t{0}); limit > 0) {
             found.container->memory_limit = found.supervision->memory_limit = limit;
         }
+        found.container->probes_run_tools = runs_broker_tool(part_at(described, "/Config/Healthcheck"));
         found.container->random_host_name = random_host_name(described);
         found.data = data_directory(m_names.home + "/mnesia/" + node,
                                     [&](auto const& name) { return variable_in(described, name); });

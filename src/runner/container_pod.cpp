@@ -102,7 +102,10 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout, std:
                               .container = Container{.drains_on_stop = has_draining_hook(container),
                                                      .restarts_when_drained = probes_client_port(container),
                                                      .lost_on_stop = loss_by_deleting(pod, volume),
-                                                     .memory_limit = supervision.memory_limit},
+                                                     .memory_limit = supervision.memory_limit,
+                                                     .probes_run_tools =
+                                                         runs_broker_tool(part_at(container, "/readinessProbe")) ||
+                                                         runs_broker_tool(part_at(container, "/livenessProbe"))},
                               .supervision = supervision,
                               .uptime = uptime,
                               .started = !deleted && (running || has_exited),

@@ -7,6 +7,7 @@
 #include "runner/probes.hpp"
 #include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
+#include "runner/tool_room.hpp"
 #include "runner/words.hpp"
 
 #include <fmt/format.h>
@@ -15,6 +16,7 @@
 #include <functional>
 #include <map>
 #include <mutex>
+#include <set>
 
 namespace rmqha::runner {
 
@@ -42,25 +44,51 @@ public:
     explicit ContainerRunner(Containers const& containers)
         : m_containers(containers),
           m_pods(containers.tool == Containers::Tool::kubectl),
-          m_tool(m_pods ? make_kubectl_tool(containers) : make_docker_tool(containers))
+          m_tool(m_pods ? make_kubectl_tool(containers) : make_docker_tool(containers)),
+          m_gate(containers.warn)
     {
     }
 
     base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) override
     {
-        if (!m_pods || job.input.empty()) {
-            return finish(m_tool->exec(node, addressed(node, job)), node, job, stop);
+        auto const lack = is_broker_tool(job.argv.at(0)) ? lack_of_memory(node, job.deadline, stop) : "";
+        if (lack.empty()) {
+            return exec(node, job, stop);
         }
-        constexpr int k_attempts = 5;
-        for (int attempt = 0; attempt < k_attempts; ++attempt) {
-            auto finished = finish(m_tool->exec(node, with_checked_input(addressed(node, job))), node, job, stop);
-            if (finished.status != k_input_lost) {
-                return finished;
-            }
-        }
-        throw Error(ExitCode::unavailable, fmt::format("{}: kubectl exec does not pass on its standard input", node),
-                    "The program was not run. Check the connection to Kubernetes, and try again.");
+        auto const asked = m_clock.now();
+        return m_gate.pass(node, lack, [&] {
+            auto later = job; // a person may have taken long to agree
+            later.deadline += std::min(m_clock.now() - asked, base::k_never - job.deadline);
+            return exec(node, later, stop);
+        });
     }
+
+    std::string lack_of_memory(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
+    {
+        if (std::lock_guard const lock(m_mutex); m_unlimited.contains(node)) {
+            return {};
+        }
+        auto const now = inspect(node, deadline, stop);
+        if (now.process != ProcessState::running) {
+            return {};
+        }
+        if (!now.container->memory_limit) {
+            std::lock_guard const lock(m_mutex);
+            m_unlimited.insert(node);
+            return {};
+        }
+        // A probe's tool may be running just now, and must not count twice.
+        for (int looks = now.container->probes_run_tools ? 3 : 1;;) {
+            auto const printed = exec(node, {.argv = memory_use_command(), .input = {}, .deadline = deadline}, stop);
+            auto lack = lack_of_memory_in(*now.container, memory_use_in(printed.output));
+            if (lack.empty() || --looks == 0) {
+                return lack;
+            }
+            m_clock.sleep_until(m_clock.now() + k_between_inspections, stop);
+        }
+    }
+
+    void set_consent(Consent const& consent) override { m_gate.set_consent(consent); }
 
     base::Finished run_offline(std::string const& node, Job const& job, base::Stop const& stop) override
     {
@@ -262,6 +290,22 @@ private:
         return finished;
     }
 
+    base::Finished exec(std::string const& node, Job const& job, base::Stop const& stop) const
+    {
+        if (!m_pods || job.input.empty()) {
+            return finish(m_tool->exec(node, addressed(node, job)), node, job, stop);
+        }
+        constexpr int k_attempts = 5;
+        for (int attempt = 0; attempt < k_attempts; ++attempt) {
+            auto finished = finish(m_tool->exec(node, with_checked_input(addressed(node, job))), node, job, stop);
+            if (finished.status != k_input_lost) {
+                return finished;
+            }
+        }
+        throw Error(ExitCode::unavailable, fmt::format("{}: kubectl exec does not pass on its standard input", node),
+                    "The program was not run. Check the connection to Kubernetes, and try again.");
+    }
+
     std::string run_tool(Words const& words, std::string const& node, base::TimePoint deadline,
                          base::Stop const& stop) const
     {
@@ -361,7 +405,9 @@ private:
     bool const m_pods;
     std::unique_ptr<ContainerTool> const m_tool;
     base::SystemClock m_clock;
+    ToolGate m_gate;
     std::mutex m_mutex;
+    std::set<std::string> m_unlimited; ///< nodes whose containers have no memory limit
     std::map<std::pair<std::string, std::string>, std::string> m_log_files; ///< by node and run
 };
 

@@ -47,6 +47,7 @@ struct Containers {
     std::string log_folder{}; ///< in the container; empty: where the node's start banner says
     std::string home = "/var/lib/rabbitmq";
     bool sudo = false; ///< run the tool by sudo, on this host
+    std::function<void(std::string const&)> warn{}; ///< once for each node in which a tool is not started; may be null
 };
 
 /// As the runner's settings have them, for this tool.

@@ -115,6 +115,12 @@ std::string last_probe_failure(std::string_view events)
     return failure;
 }
 
+bool runs_broker_tool(nlohmann::json const& probe)
+{
+    auto const text = base::json_text(probe);
+    return text.find("rabbitmqctl") != std::string::npos || text.find("rabbitmq-diagnostics") != std::string::npos;
+}
+
 std::optional<Readiness> health_of_container(nlohmann::json const& described)
 {
     auto const status = text_at(described, "/State/Health/Status");

@@ -20,6 +20,9 @@ PodReadiness readiness_of_pod(nlohmann::json const& pod, nlohmann::json const& c
 /// "last failed with: …", by what `kubectl get events -o json` has printed of the pod.
 std::string last_probe_failure(std::string_view events);
 
+/// Whether a probe or health check starts one of RabbitMQ's tools.
+bool runs_broker_tool(nlohmann::json const& probe);
+
 /// By what `docker inspect` prints of a container; nothing if it has no health check.
 std::optional<Readiness> health_of_container(nlohmann::json const& described);
 

@@ -6,6 +6,7 @@
 #include "runner/supervision.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -74,6 +75,7 @@ struct Container {
     /// Command lines that delete its data for good and let it start empty; only on Kubernetes, and only if known.
     std::vector<std::string> discard_data{};
     std::optional<std::uint64_t> memory_limit{}; ///< as in Supervision
+    bool probes_run_tools = false; ///< its probes or its health check start one of RabbitMQ's tools now and then
     /// The host name that Docker has made up for it. The node is named after it, and so is the directory of its data.
     /// Empty if the container has a fixed host name, or the node a fixed name.
     std::string random_host_name{};
@@ -86,6 +88,15 @@ struct Status {
     std::string pid{};                            ///< on a host, if it is known
     std::optional<std::chrono::seconds> uptime{}; ///< of that process
 };
+
+/// One of RabbitMQ's tools was not started, because it could have got the node killed. See Runner::lack_of_memory().
+class NoRoom : public base::Error {
+public:
+    using Error::Error;
+};
+
+/// Whether a tool may start there all the same. `lack`: see Runner::lack_of_memory(). Called from any thread, one at a time.
+using Consent = std::function<bool(std::string const& node, std::string const& lack)>;
 
 /// The last `most` bytes of a file.
 struct FileEnd {
@@ -120,7 +131,15 @@ public:
 
     /// Runs it to its end, or kills it at its deadline.
     virtual base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) = 0;
-    /// The same for a command on the files in the home of a stopped node: mv, cp, `rabbitmqctl force_boot`. Docker runs
+    /// Each of RabbitMQ's tools is an Erlang VM, which counts towards the memory limit of the node's container. This says
+    /// how much room there is, if that is too little; else it is empty. run() then throws NoRoom, unless it has consent.
+    virtual std::string lack_of_memory(std::string const& /*node*/, base::TimePoint /*deadline*/, base::Stop const& /*stop*/)
+    {
+        return {};
+    }
+    /// Null: there is none, as at first.
+    virtual void set_consent(Consent const& /*consent*/) {}
+    /// As run(), for a command on the files in the home of a stopped node: mv, cp, `rabbitmqctl force_boot`. Docker runs
     /// it in a temporary container with the node's volumes. Kubernetes cannot, and Error(usage) is thrown.
     virtual base::Finished run_offline(std::string const& node, Job const& job, base::Stop const& stop)
     {

@@ -545,3 +545,11 @@ TEST_CASE("a set that Helm applies is changed in Helm's name, and is scaled down
         CHECK_THAT(line, Contains("apply --server-side --field-manager helm"));
     }
 }
+
+TEST_CASE("nothing is done about the other nodes while one could not be asked for lack of memory", "[recover]")
+{
+    auto facts = test::well_cluster();
+    test::kill(facts, k_c);
+    facts.node(k_b).lacks_room = true;
+    CHECK(std::get<recover::Stuck>(next_step(facts, {}, {})).node == k_b);
+}

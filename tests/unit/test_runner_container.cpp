@@ -4,6 +4,7 @@
 #include "orchestrator/facts.hpp"
 #include "runner/make.hpp"
 #include "runner/tool.hpp"
+#include "runner/tool_room.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
 #include "support/temporary_folder.hpp"
@@ -135,8 +136,10 @@ constexpr auto* k_crash_loop =
 TEST_CASE("a node's container is reached by docker, without a shell", "[runner]")
 {
     StandIn const docker({.tool = Containers::Tool::docker});
+    docker.describe(docker_state("running"));
     CHECK(docker.run({"rabbitmqctl", "eval", "(id) 'x'; *"}).status == 0);
-    CHECK(docker.calls() == "docker[exec][mq-0][rabbitmqctl][-n][rabbit@mq-0.mq-nodes.prod][eval][(id) 'x'; *]\n");
+    CHECK(docker.calls() == "docker[container][inspect][mq-0]\n"
+                            "docker[exec][mq-0][rabbitmqctl][-n][rabbit@mq-0.mq-nodes.prod][eval][(id) 'x'; *]\n");
     // The shell that passes Debian's wrapper by gets the words as its arguments, and reads none of them.
     CHECK(docker.run({"rabbitmqctl", "eval", "$(id)"}).status == 0);
     CHECK(docker.calls().ends_with("[sh][rabbitmqctl][-n][rabbit@mq-0.mq-nodes.prod][eval][$(id)]\n"));
@@ -168,6 +171,7 @@ TEST_CASE("a node's pod is reached by kubectl, which starts it again by itself",
     StandIn const plain({.tool = Containers::Tool::kubectl});
     plain.run({"rabbitmq-queues", "shrink", "rabbit@b"});
     CHECK(plain.calls() ==
+          "kubectl[get][pod][mq-0][--ignore-not-found][-o][json]\n"
           "kubectl[exec][mq-0][--][rabbitmq-queues][-n][rabbit@mq-0.mq-nodes.prod][shrink][rabbit@b]\n");
 
     StandIn const pod(
@@ -359,6 +363,45 @@ TEST_CASE("a container's health check is its readiness, if it has one", "[runner
     CHECK_FALSE(runner::is_check_broken({unhealthy, starting}));
 }
 
+TEST_CASE("a tool starts in a full container only with consent, and not after one was killed", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl});
+    pod.describe(PodText{.spec = R"("resources": {"limits": {"memory": "384Mi"}})"}.json());
+    auto const runner = pod.runner();
+    auto const starts = [&](std::string const& node) {
+        pod.calls();
+        try {
+            runner->run(node, {.argv = {"rabbitmqctl", "status"}, .input = {}, .deadline = base::k_never},
+                        base::Stop());
+        } catch (runner::NoRoom const&) { // the calls show it
+        }
+        return pod.calls().ends_with("[status]\n");
+    };
+    auto const [little, much] = GENERATE(table<std::string, std::string>(
+        {{"total_cache 300000000\ntotal_rss 100000000\n", "total_rss 300000000\ntotal_shmem 40000000\n"},
+         {"anon 100000000\nfile 300000000\n", "anon 300000000\nshmem 40000000\n"},
+         {"VmRSS:\t 100000 kB\n", "VmRSS:\t 300000 kB\nVmRSS:\t 40000 kB\n"},
+         {"anon 1\n", "nothing known"}}));
+    pod.answer(little);
+    CHECK(starts("rabbit@a"));
+    pod.answer(much);
+    CHECK_FALSE(starts("rabbit@a"));
+    CHECK(pod.run({"cat", "file"}).status == 0);
+    runner->set_consent([](auto const& node, auto const& /*lack*/) { return node != "rabbit@b"; });
+    CHECK_FALSE(starts("rabbit@b"));
+    pod.answer(much, "", 137);
+    CHECK(starts("rabbit@a"));
+    CHECK_FALSE(starts("rabbit@c"));
+}
+
+TEST_CASE("a probe that runs a tool needs room as well", "[runner]")
+{
+    constexpr std::uint64_t k_mib = 1U << 20U;
+    CHECK(runner::lack_of_memory_in({.memory_limit = 384 * k_mib}, 250 * k_mib).empty());
+    CHECK_THAT(runner::lack_of_memory_in({.memory_limit = 384 * k_mib, .probes_run_tools = true}, 250 * k_mib),
+               Contains("its probe"));
+}
+
 TEST_CASE("without the right to read it, the StatefulSet is a gap", "[runner]")
 {
     StandIn const pod({.tool = Containers::Tool::kubectl});
@@ -457,9 +500,9 @@ TEST_CASE("what docker or kubectl fails with is told from what the program in th
 {
     StandIn const docker({.tool = Containers::Tool::docker});
     docker.answer("", " * Target node is not running\n", 69);
-    CHECK(docker.run({"rabbitmqctl", "status"}).status == 69);
+    CHECK(docker.run({"program"}).status == 69);
     docker.answer("", "Error response from daemon: No such container: mq-0\n", 1);
-    auto const missing = test::error_of([&] { docker.run({"rabbitmqctl", "status"}); });
+    auto const missing = test::error_of([&] { docker.run({"program"}); });
     CHECK(missing.what() == k_pod_node + ": Error response from daemon: No such container: mq-0");
     CHECK_THAT(missing.hint(), Contains("--runner-container"));
     docker.answer("", "permission denied while trying to connect to the Docker daemon socket\n", 1);
@@ -467,7 +510,7 @@ TEST_CASE("what docker or kubectl fails with is told from what the program in th
 
     StandIn const pod({.tool = Containers::Tool::kubectl});
     pod.answer("", "Error: no\ncommand terminated with exit code 70\n", 70);
-    CHECK(pod.run({"rabbitmqctl", "status"}).errors == "Error: no\n");
+    CHECK(pod.run({"program"}).errors == "Error: no\n");
     pod.describe(PodText{}.json());
     pod.answer("", "cat: /a: No such file or directory\ncommand terminated with exit code 1\n", 1);
     CHECK(test::error_of([&] { pod.read("/a", UINT64_MAX); }).code() == base::ExitCode::data);

@@ -1,0 +1,89 @@
+#include "runner/tool_room.hpp"
+
+#include "base/units.hpp"
+
+#include <fmt/format.h>
+
+#include <sstream>
+
+namespace rmqha::runner {
+
+std::vector<std::string> memory_use_command()
+{
+    // Control groups v1, then v2. A sandbox such as gVisor may show neither.
+    return {
+        "sh", "-c",
+        R"sh(cd /sys/fs/cgroup && cat memory/memory.stat || cat "./$(sed -n s/^0:://p /proc/self/cgroup)/memory.stat" || )sh"
+        "grep -hs ^VmRSS: /proc/[0-9]*/status"};
+}
+
+std::optional<std::uint64_t> memory_use_in(std::string const& output)
+{
+    std::map<std::string, std::uint64_t> sums;
+    std::istringstream lines(output);
+    for (std::string line; std::getline(lines, line);) {
+        std::string key;
+        std::uint64_t amount = 0;
+        std::istringstream(line) >> key >> amount;
+        sums[key] += amount;
+    }
+    if (sums.contains("total_rss")) {
+        return sums["total_rss"] + sums["total_shmem"];
+    }
+    if (sums.contains("anon")) {
+        return sums["anon"] + sums["shmem"] + sums["sock"] + sums["kernel_stack"] + sums["pagetables"] +
+               sums["slab_unreclaimable"];
+    }
+    return sums.contains("VmRSS:") ? std::optional(sums["VmRSS:"] * 1024) : std::nullopt;
+}
+
+std::string lack_of_memory_in(Container const& container, std::optional<std::uint64_t> used)
+{
+    constexpr std::uint64_t k_tool = 80U << 20U; // measured: 67 to 75 MiB
+    auto const limit = container.memory_limit.value_or(UINT64_MAX);
+    auto const needed = container.probes_run_tools ? 2 * k_tool : k_tool;
+    if (!used) {
+        return fmt::format("it is not known how much of its container's {} is in use", base::format_size(limit));
+    }
+    return *used + needed <= limit
+               ? ""
+               : fmt::format("its container uses {} of {}, and a tool takes {}{}", base::format_size(*used),
+                             base::format_size(limit), base::format_size(k_tool),
+                             container.probes_run_tools ? ", as does that of its probe" : "");
+}
+
+void ToolGate::set_consent(Consent const& consent)
+{
+    std::lock_guard const lock(m_mutex);
+    m_consent = consent;
+    m_answers.clear();
+}
+
+base::Finished ToolGate::pass(std::string const& node, std::string const& lack,
+                              std::function<base::Finished()> const& tool)
+{
+    constexpr int k_killed = 137;
+    constexpr auto* k_hint = "Raise the container's memory limit, or free memory: rmqha monitor usage";
+    std::lock_guard const lock(m_mutex);
+    auto const refusal =
+        fmt::format("{}: RabbitMQ's tools are not run there, since they could get the node killed: {}", node, lack);
+    if (!m_answers.contains(node)) {
+        m_answers[node] = !m_has_killed && m_consent && m_consent(node, lack);
+        if (!m_answers[node] && m_warn) {
+            m_warn(refusal);
+        }
+    }
+    if (!m_answers[node] || m_has_killed) {
+        throw NoRoom(base::ExitCode::no, refusal, k_hint);
+    }
+    auto finished = tool();
+    if (finished.status == k_killed) {
+        m_has_killed = true;
+        throw NoRoom(base::ExitCode::no,
+                     fmt::format("{}: its container ran out of memory, and the node may have been killed", node),
+                     k_hint);
+    }
+    return finished;
+}
+
+} // namespace rmqha::runner
