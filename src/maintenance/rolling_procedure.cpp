@@ -254,10 +254,13 @@ private:
     std::optional<Stuck> take_out_and_back(std::string const& node)
     {
         auto const container = m_world.runner.container(node, m_world.clock.now() + k_stop_time, m_world.stop);
+        bool const is_full =
+            container && !m_world.runner.lack_of_memory(node, m_world.clock.now() + k_stop_time, m_world.stop).empty();
         m_facts.stopped.insert(node);
-        if (container && container->drains_on_stop) {
+        if (container && (container->drains_on_stop || is_full)) {
             m_rolling.bystanders.record(safety::Disturbance::stop);
-            return replace_pod(node);
+            return stop_undrained(node, is_full ? "its container lacks the memory for a drain"
+                                                : "its preStop hook drains it");
         }
         try {
             m_rolling.bystanders.record(safety::Disturbance::drain);
@@ -278,8 +281,8 @@ private:
         return change_and_start(node);
     }
 
-    /// The preStop hook drains the node, and would wait for ever for the members that an earlier drain has stopped.
-    std::optional<Stuck> replace_pod(std::string const& node)
+    /// A preStop hook that drains the node would wait for ever for the members that an earlier drain has stopped.
+    std::optional<Stuck> stop_undrained(std::string const& node, std::string const& why)
     {
         try {
             auto const& nodes = m_facts.brokers.snapshot.nodes;
@@ -287,7 +290,7 @@ private:
             if (found != nodes.end() && found->state == health::NodeState::draining) {
                 revive(node, drain_world());
             }
-            m_rolling.note(node + ": stopping; its preStop hook drains it");
+            m_rolling.note(fmt::format("{}: stopping; {}", node, why));
             m_world.runner.act(node, Act::stop, m_world.clock.now() + m_rolling.patience, m_world.stop);
         } catch (Error const& error) { // the pod may still be terminating: there is nothing to undo
             return Stuck{node, error.what(), error.hint()};
@@ -444,6 +447,7 @@ RollingOutcome restart_in_turn(RollingWanted const& wanted, Unfinished const& be
 {
     auto& world = rolling_world.world;
     world.done = k_finished;
+    world.runner.set_consent({}); // a restart can do without tools in a full container
     Rolling rolling(wanted, before, rolling_world);
     try {
         auto outcome = procedure::run(rolling, world);
