@@ -260,6 +260,7 @@ std::string home_of_settings(Facts const& facts)
 {
     auto const& set = facts.set.value();
     return !set.operator_cluster.empty() ? "spec.rabbitmq.additionalConfig of RabbitmqCluster " + set.operator_cluster
+           : !set.helm_release.empty()   ? "the values of Helm release " + set.helm_release
            : set.config_maps.empty()     ? ""
                                          : fmt::format("ConfigMap {}", fmt::join(set.config_maps, " or "));
 }

@@ -42,7 +42,7 @@ Lines send_clients_to_all(Facts const& facts);
 /// Undoes the first line of the remedies that change a set of the Cluster Operator. Empty for another set.
 Lines resume_operator(Facts const& facts);
 
-/// "ConfigMap mq-config", for where the nodes' rabbitmq.conf comes from; empty if no pod mounts one.
+/// "ConfigMap mq-config", for where the nodes' rabbitmq.conf comes from; empty if that is not known.
 std::string home_of_settings(Facts const& facts);
 
 /// The lines, each indented on a line of its own.

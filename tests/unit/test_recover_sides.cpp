@@ -541,6 +541,8 @@ TEST_CASE("a set that Helm applies is changed in Helm's name, and is scaled down
     CHECK_THAT(keep_only(facts, {k_a}).front(), Contains(R"("whenScaled":"Retain")"));
     CHECK_THAT(scale_up(facts).front(), !Contains("Retain"));
     facts.set->applier = "helm";
+    facts.set->helm_release = "shop";
+    CHECK(home_of_settings(facts) == "the values of Helm release shop");
     for (auto const& line : {keep_only(facts, {k_a}).front(), scale_up(facts).front(), make_parallel(facts).back()}) {
         CHECK_THAT(line, Contains("apply --server-side --field-manager helm"));
     }
