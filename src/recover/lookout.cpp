@@ -23,6 +23,15 @@ constexpr int k_looks_at_failed = 2;
 
 Facts Lookout::look(std::vector<std::string> const& nodes)
 {
+    auto facts = look_where_possible(nodes);
+    if (auto const full = std::ranges::find(facts.nodes, true, &Node::lacks_room); full != facts.nodes.end()) {
+        throw runner::NoRoom(full->name + ": cannot be checked, for lack of memory in its container");
+    }
+    return facts;
+}
+
+Facts Lookout::look_where_possible(std::vector<std::string> const& nodes)
+{
     auto facts = look_at_all(m_world.runner, nodes, look_until(), m_world.clock, m_world.stop);
     for (auto& node : facts.nodes) {
         make_sure(node);

@@ -21,8 +21,11 @@ public:
     /// All of them at once. Whoever was started, and is not seen to run, gets some looks more: a process is not seen
     /// while it becomes another program, nor before systemd gets round to starting it.
     /// On a host, only a run that ends from now on makes a crash loop: the next comes within seconds, not minutes as in
-    /// a container, and will show whether the cause has been mended.
+    /// a container, and will show whether the cause has been mended. Throws runner::NoRoom if a node cannot be
+    /// asked for that reason: it would pass for one that does not serve.
     Facts look(std::vector<std::string> const& nodes);
+    /// The same for a caller that heeds Node::lacks_room.
+    Facts look_where_possible(std::vector<std::string> const& nodes);
 
     /// See recover::look_around().
     void look_around(Facts& facts) const;

@@ -36,10 +36,10 @@ std::optional<Stuck> stuck_at_full_container(Facts const& facts)
     if (full == facts.nodes.end()) {
         return std::nullopt;
     }
-    return Stuck{
-        full->name, "it cannot be checked, for lack of memory in its container, so no step is known to be safe",
-        "Raise the container's memory limit, or free memory: rmqha monitor usage\nWithout --dry-run, rmqha asks "
-        "whether to run RabbitMQ's tools there all the same. For the state of the nodes: rmqha failover detect"};
+    return Stuck{full->name,
+                 "it cannot be checked, for lack of memory in its container, so no step is known to be safe",
+                 std::string(runner::NoRoom::k_remedy) +
+                     "\nWithout --dry-run, rmqha asks whether to run RabbitMQ's tools there all the same."};
 }
 
 std::optional<Wait> wait_for_pod(Facts const& facts, Node const& node)

@@ -103,7 +103,7 @@ private:
                     names.push_back(node.name);
                 }
             }
-            auto const now = m_lookout.look(names);
+            auto const now = m_lookout.look_where_possible(names);
             if (!m_facts.node(m_awaited).serves && now.serving().empty()) {
                 for (auto const& node : now.nodes) {
                     m_facts.node(node.name) = node;
@@ -113,7 +113,7 @@ private:
             }
         }
         auto const stamp = m_facts.stamp; // names what is agreed to, so that it stays until something is done
-        m_facts = m_lookout.look(m_nodes);
+        m_facts = m_lookout.look_where_possible(m_nodes);
         m_facts.stamp = stamp.empty() ? m_facts.stamp : stamp;
         m_lookout.look_around(m_facts);
     }
@@ -163,7 +163,7 @@ std::vector<std::string> census_nodes(Facts const& facts)
 Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& world)
 {
     Lookout lookout(world);
-    auto facts = lookout.look(nodes);
+    auto facts = lookout.look_where_possible(nodes);
     lookout.look_around(facts);
     lookout.add_census(facts, census_nodes(facts), CensusDepth::inventory);
     lookout.add_unlisted_queues(facts);

@@ -92,7 +92,8 @@ struct Status {
 /// One of RabbitMQ's tools was not started, because it could have got the node killed. See Runner::lack_of_memory().
 class NoRoom : public base::Error {
 public:
-    using Error::Error;
+    static constexpr auto* k_remedy = "Raise the container's memory limit. To see what takes the memory: rmqha monitor usage";
+    explicit NoRoom(std::string const& message) : Error(base::ExitCode::no, message, k_remedy) {}
 };
 
 /// Whether a tool may start there all the same. `lack`: see Runner::lack_of_memory(). Called from any thread, one at a time.

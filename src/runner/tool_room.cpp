@@ -63,7 +63,6 @@ base::Finished ToolGate::pass(std::string const& node, std::string const& lack,
                               std::function<base::Finished()> const& tool)
 {
     constexpr int k_killed = 137;
-    constexpr auto* k_hint = "Raise the container's memory limit, or free memory: rmqha monitor usage";
     std::lock_guard const lock(m_mutex);
     auto const refusal =
         fmt::format("{}: RabbitMQ's tools are not run there, since they could get the node killed: {}", node, lack);
@@ -74,14 +73,12 @@ base::Finished ToolGate::pass(std::string const& node, std::string const& lack,
         }
     }
     if (!m_answers[node] || m_has_killed) {
-        throw NoRoom(base::ExitCode::no, refusal, k_hint);
+        throw NoRoom(refusal);
     }
     auto finished = tool();
     if (finished.status == k_killed) {
         m_has_killed = true;
-        throw NoRoom(base::ExitCode::no,
-                     fmt::format("{}: its container ran out of memory, and the node may have been killed", node),
-                     k_hint);
+        throw NoRoom(node + ": its container ran out of memory, and the node may have been killed");
     }
     return finished;
 }
