@@ -132,22 +132,28 @@ void refuse_upgrade_of_pods(runner::Runner const& runner, std::string const& nod
     }
 }
 
-/// Returns the nodes that a preStop hook drains. Throws Error(no) if a node would lose its data when it stops.
+/// Returns the nodes that rmqha does not drain: a preStop hook does, or there is no room for the tool. Throws Error(no)
+/// if a node would lose its data when it stops.
 std::set<std::string> inspect_containers(Context& context, runner::Runner& runner,
                                          std::vector<std::string> const& nodes)
 {
-    std::set<std::string> self_draining;
+    std::set<std::string> undrained;
     for (auto const& node : nodes) {
         auto const container = runner.container(node, context.clock.now() + k_inspection_time, context.stop);
         if (container && !container->lost_on_stop.empty()) {
             throw Error(ExitCode::no, fmt::format("{} must not be stopped: {}", node, container->lost_on_stop),
                         "No node was stopped.");
         }
-        if (container && container->drains_on_stop) {
-            self_draining.insert(node);
+        auto const lack = runner.lack_of_memory(node, context.clock.now() + k_inspection_time, context.stop);
+        if (!lack.empty()) {
+            context.console.warn(
+                fmt::format("{} is stopped without a drain, which could get it killed: {}", node, lack));
+        }
+        if (container && (container->drains_on_stop || !lack.empty())) {
+            undrained.insert(node);
         }
     }
-    return self_draining;
+    return undrained;
 }
 
 /// A plan is shown even if the hosts cannot be reached.
@@ -242,7 +248,7 @@ std::vector<safety::StopQuestion> stops_of(health::Snapshot const& snapshot, Rol
 }
 
 RollingReport planned(BrokerAccess& access, safety::StopFacts const& facts, RollingWanted const& wanted,
-                      RollingOptions const& options, std::set<std::string> const& self_draining)
+                      RollingOptions const& options, std::set<std::string> const& undrained)
 {
     RollingReport report{.dry_run = true, .plan = {}, .restarted = {}, .nodes = wanted.nodes.size(), .stuck = {}};
     for (auto const& name : wanted.nodes) {
@@ -258,7 +264,7 @@ RollingReport planned(BrokerAccess& access, safety::StopFacts const& facts, Roll
                     fmt::format("{}: {}", answer.objections.front().object, answer.objections.front().reason);
             }
             plan.commands = typed_commands(access.runner(), options, name);
-            if (!self_draining.contains(name)) {
+            if (!undrained.contains(name)) {
                 plan.commands.insert(plan.commands.begin(),
                                      access.runner().describe(name, maintenance::drain_command()));
             }

@@ -109,6 +109,10 @@ std::string node_section(UsageReport const& report, usage::Node const& node, out
     };
     auto const is_half_used = [](auto const& used, auto const& limit) { return used && limit && 2 * *used >= *limit; };
     add(usage::memory_causes(report.facts, node.name), is_half_used(node.memory_used, memory_limit), base::format_size);
+    if (is_hard && is_half_used(node.memory_used, memory_limit)) {
+        text += usage_line("If it is in a container, run RabbitMQ's tools elsewhere: they could get it killed there.",
+                           layout);
+    }
     add(usage::descriptor_causes(report.facts, node.name), is_half_used(node.fds_used, node.fds_total),
         [](std::uint64_t amount) { return base::counted(amount, "descriptor"); });
     return text + "\n";

@@ -306,8 +306,9 @@ private:
                  "rmqha monitor usage");
         name_cause(usage::memory_causes);
         if (is_hard) {
-            m_out.back().remedy = "raise that limit, and set vm_memory_high_watermark.absolute to 60 % of it; to free "
-                                  "memory now: " + m_out.back().remedy;
+            // The remedy for its cause may be one of RabbitMQ's tools, for which there may be no room.
+            m_out.back().remedy = "raise that limit, and set vm_memory_high_watermark.absolute to 60 % of it; to see "
+                                  "what takes the memory: rmqha monitor usage";
         }
     }
 
