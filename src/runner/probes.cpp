@@ -2,7 +2,6 @@
 
 #include "base/json.hpp"
 #include "base/secrets.hpp"
-#include "base/units.hpp"
 #include "runner/kubernetes_json.hpp"
 #include "runner/tool.hpp"
 
@@ -91,10 +90,9 @@ PodReadiness readiness_of_pod(nlohmann::json const& pod, nlohmann::json const& c
     std::chrono::seconds const period(number_at(probe, "/periodSeconds", 10));
     auto const name = fmt::format("its {} probe ({})", is_starting ? "startup" : "readiness", name_of_probe(probe));
     if (uptime < delay + (number_at(probe, "/successThreshold", 1) + 1) * period) {
-        return {
-            unready(fmt::format("{} has not passed yet; it runs every {}{}", name, base::format_duration(period),
-                                delay.count() > 0 ? ", from " + base::format_duration(delay) + " after the start" : ""),
-                    true)};
+        return {unready(fmt::format("{} has not passed yet; it runs every {}s{}", name, period.count(),
+                                    delay.count() > 0 ? fmt::format(", from {}s after the start", delay.count()) : ""),
+                        true)};
     }
     return {.readiness = unready(name, false), .probe_fails = true};
 }

@@ -329,7 +329,7 @@ TEST_CASE("a pod that is not ready names its probe and how that last failed, but
     };
     auto const young = readiness(base::format_time(std::chrono::system_clock::now() + 1h));
     CHECK((!young.is_ready && young.is_early && young.is_enforced));
-    CHECK_THAT(young.reason, Contains("its readiness probe (curl) has not passed yet") && Contains("from 1m"));
+    CHECK_THAT(young.reason, Contains("its readiness probe (curl) has not passed yet") && Contains("from 60s"));
 
     pod.answer(R"({"items": [{"message": "Readiness probe failed: 0%\ncurl: (22) 401", "lastTimestamp": "2"},
                              {"message": "Readiness probe failed: refused", "lastTimestamp": "1"},
