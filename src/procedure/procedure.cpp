@@ -134,7 +134,7 @@ private:
 
     void write(Journal::Line const& line) const
     {
-        if (m_world.journal != nullptr) {
+        if (m_world.journal != nullptr && !m_world.dry_run) {
             m_world.journal->write(line, m_world.clock.wall());
         }
     }

@@ -121,6 +121,10 @@ TEST_CASE("work is unfinished from its first step until a run finds nothing left
     auto dry = scene.world();
     dry.dry_run = true;
     procedure::run(rest, dry);
+    auto const lines = scene.written();
+    ScriptedWork planned({stuck});
+    procedure::run(planned, dry);
+    CHECK(scene.written() == lines);
     CHECK(scene.journal.is_unfinished());
     procedure::run(rest, scene.world());
     CHECK_FALSE(scene.journal.is_unfinished());
