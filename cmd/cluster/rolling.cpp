@@ -164,7 +164,11 @@ void require_restartable(Context& context, runner::Runner& runner, std::vector<s
     std::vector<std::future<void>> checks;
     for (auto const& stop : stops) {
         checks.push_back(std::async(std::launch::async, [&] {
-            runner::require_restartable(runner, *stop.nodes.begin(), deadline, context.stop);
+            auto const& node = *stop.nodes.begin();
+            if (auto const doubt = runner::require_restartable(runner, node, deadline, context.stop); !doubt.empty()) {
+                context.console.warn(
+                    fmt::format("{}: it is not known whether it will start with the same data: {}", node, doubt));
+            }
         }));
     }
     for (auto& check : checks) {

@@ -317,6 +317,7 @@ Places HostPlaces::actual(std::string const& node, std::function<Status()> const
     } catch (base::Error const&) { // its logs may be readable all the same
     }
     if (now.process == ProcessState::running) {
+        places.next_doubt = places.doubt;
         places.is_confirmed = has_them_open(node, places, now.pid, deadline, stop);
         if (places.is_confirmed) {
             places.doubt.clear();

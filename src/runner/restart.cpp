@@ -6,10 +6,11 @@
 
 namespace rmqha::runner {
 
-void require_restartable(Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop)
+std::string require_restartable(Runner& runner, std::string const& node, base::TimePoint deadline,
+                                base::Stop const& stop)
 {
     if (runner.platform(node) != Platform::host) {
-        return;
+        return {};
     }
     auto const refuse = [&](std::string const& reason, std::string const& remedy) {
         throw base::Error(base::ExitCode::no, fmt::format("{} cannot be restarted: {}", node, reason), remedy);
@@ -22,11 +23,13 @@ void require_restartable(Runner& runner, std::string const& node, base::TimePoin
         refuse("it runs, but its unit has not started it",
                "Name its unit with --runner-service, or the command that starts it with --runner-start.");
     }
-    if (auto const places = runner.places(node, deadline, stop); !places.next_data.empty()) {
+    auto const places = runner.places(node, deadline, stop);
+    if (!places.next_data.empty()) {
         refuse(fmt::format("its data is in {}, but its next start would use {}", places.data, places.next_data),
                "Correct the path in its unit or rabbitmq-env.conf, and try again. To move the data, stop the node "
                "first.");
     }
+    return places.next_doubt;
 }
 
 } // namespace rmqha::runner

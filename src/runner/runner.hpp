@@ -63,6 +63,7 @@ struct Places {
     bool is_confirmed = false;     ///< by the running node; else all this is from its configuration
     std::string doubt = {};        ///< why `data` may be wrong; empty: there is no reason
     std::string next_data = {};    ///< what its unit would use in place of `data` after a restart; empty: the same
+    std::string next_doubt = {};   ///< why that is not known of a running node; empty: it is
     bool log_is_lost = false;      ///< it logs to its standard output, and was not started by its unit
 };
 

@@ -112,4 +112,6 @@ TEST_CASE("the paths of a node count only if its host has them", "[runner]")
     auto const confined = places_by("", "MNESIA_DIR=/srv", "", "place data /only/in/its/root");
     CHECK(confined.data == "/srv");
     CHECK(confined.next_data.empty());
+    CHECK(confined.next_doubt.empty());
+    CHECK_FALSE(places_by("", "MNESIA_DIR=$(cat /x)", "", "place data /tmp").next_doubt.empty());
 }
