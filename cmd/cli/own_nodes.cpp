@@ -51,11 +51,15 @@ HostWay way_to_hosts(Context& context)
 runner::Consent consent_of(Context& context)
 {
     return [&context](std::string const& node, std::string const& lack) {
-        context.console.warn(fmt::format("{} may be killed if one of RabbitMQ's tools runs beside it: {}", node, lack));
+        auto const question = fmt::format("run RabbitMQ's tools beside {}, which may get it killed ({})", node, lack);
         try {
-            return context.confirmed("run it there all the same");
+            bool const agrees = context.confirmed(question);
+            if (agrees && context.assumes_yes()) {
+                context.console.warn("about to " + question);
+            }
+            return agrees;
         } catch (base::Error const& error) { // nobody can be asked
-            context.console.warn(fmt::format("{}. {}", error.what(), error.hint()));
+            context.console.warn(error.what());
             return false;
         }
     };
@@ -79,8 +83,8 @@ void require_own_nodes(Context& context, runner::Runner& runner, maintenance::Pr
     if (runs_local_cluster(context)) { // its addresses and its processes are in the same manifest
         return;
     }
+    runner.set_consent(consent_of(context));
     if (has_forwarded_pods(context, runner)) {
-        runner.set_consent(consent_of(context));
         return;
     }
     if (runs_in_pods(context)) {
@@ -91,7 +95,6 @@ void require_own_nodes(Context& context, runner::Runner& runner, maintenance::Pr
                           "Nothing was changed. Remedy: " + renamed.front().remedy);
     }
     health::Snapshot snapshot;
-    bool lacks_room = false;
     auto const ask = [&] {
         context.console.progress("checking that the hosts run this cluster's nodes");
         auto seen = seen_nodes(context, k_identity_snapshot_time);
@@ -100,14 +103,9 @@ void require_own_nodes(Context& context, runner::Runner& runner, maintenance::Pr
             runner,
             {.snapshot = snapshot, .names = seen.names, .deadline = context.clock.now() + k_identity_hosts_time},
             context.clock, context.stop);
-        lacks_room = std::ranges::any_of(answers, &maintenance::HostAnswer::lacks_room);
         return judge_identity(snapshot, answers, proof);
     };
     auto verdict = ask();
-    runner.set_consent(consent_of(context));
-    if (verdict.kind == IdentityVerdict::Kind::silent && lacks_room) {
-        verdict = ask();
-    }
     if (verdict.kind == IdentityVerdict::Kind::foreign) { // what is reported of a node that has just restarted is old
         context.clock.sleep_until(context.clock.now() + k_statistics_refresh, context.stop);
         verdict = ask();

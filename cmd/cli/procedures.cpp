@@ -30,6 +30,9 @@ void run_procedure(Context& context, ProcedureOptions const& options,
     if (!options.dry_run) {
         require_own_nodes(context, options.runner);
     }
+    if (context.assumes_yes()) { // a procedure asks every node, also those that the cluster cannot spare just now
+        options.runner.set_consent({});
+    }
     auto& console = context.console;
     output::WaitReporter waits(console, context.clock);
     console.progress("checking the nodes");

@@ -55,13 +55,18 @@ HostAnswer ask_for_identity(runner::Runner& runner, IdentityQuestion const& ques
     constexpr auto k_reach_time = 45s; // a host that is gone must not use up the time that the tools may need
     HostAnswer answer{.node = question.names[index]};
     try {
-        auto const process = runner.state(
+        auto const status = runner.status(
             answer.node, std::min(question.deadline, std::chrono::steady_clock::now() + k_reach_time), stop);
-        answer.process_runs = process == runner::ProcessState::running;
+        answer.process_runs = status.process == runner::ProcessState::running;
         // It may have been started in a way that the runner does not know. But on a wiped host, the tools would leave a
         // new Erlang cookie.
         auto const& nodes = question.snapshot.nodes;
         if (!answer.process_runs && (index >= nodes.size() || !reports_identity(nodes[index]))) {
+            return answer;
+        }
+        if (status.uptime && !runner.lack_of_memory(answer.node, question.deadline, stop).empty()) {
+            // The age of its container has to do. A start script may have run for a minute before the node.
+            answer.identity = {.uptime = *status.uptime, .statistics_interval = 30s};
             return answer;
         }
         auto const finished =
@@ -69,7 +74,6 @@ HostAnswer ask_for_identity(runner::Runner& runner, IdentityQuestion const& ques
         answer.identity = finished.status == 0 ? parse_identity(finished.output) : std::nullopt;
         answer.problem = answer.identity ? "" : "rabbitmqctl: " + runner::complaint_in(finished);
     } catch (base::Error const& error) {
-        answer.lacks_room = dynamic_cast<runner::NoRoom const*>(&error) != nullptr;
         answer.problem = error.code() == base::ExitCode::timeout ? "no answer in time" : error.what();
         if (answer.problem.starts_with(answer.node + ": ")) {
             answer.problem.erase(0, answer.node.size() + 2);

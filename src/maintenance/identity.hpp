@@ -31,7 +31,6 @@ struct HostAnswer {
     std::optional<NodeIdentity> identity{};
     std::string problem{};      ///< why there is no identity
     base::milliseconds took{0}; ///< from the start of the snapshot to this answer
-    bool lacks_room = false;    ///< see runner::NoRoom
 };
 
 /// How many of the running nodes must prove their identity. None may contradict it.

@@ -39,7 +39,7 @@ std::optional<Stuck> stuck_at_full_container(Facts const& facts)
     return Stuck{full->name,
                  "it cannot be checked, for lack of memory in its container, so no step is known to be safe",
                  std::string(runner::NoRoom::k_remedy) +
-                     "\nWithout --dry-run, rmqha asks whether to run RabbitMQ's tools there all the same."};
+                     "\nWithout --dry-run and --yes, rmqha asks whether to run RabbitMQ's tools there all the same."};
 }
 
 std::optional<Wait> wait_for_pod(Facts const& facts, Node const& node)

@@ -68,7 +68,7 @@ base::Finished ToolGate::pass(std::string const& node, std::string const& lack,
         fmt::format("{}: RabbitMQ's tools are not run there, since they could get the node killed: {}", node, lack);
     if (!m_answers.contains(node)) {
         m_answers[node] = !m_has_killed && m_consent && m_consent(node, lack);
-        if (!m_answers[node] && m_warn) {
+        if (!m_consent && m_warn) {
             m_warn(refusal);
         }
     }
@@ -78,7 +78,8 @@ base::Finished ToolGate::pass(std::string const& node, std::string const& lack,
     auto finished = tool();
     if (finished.status == k_killed) {
         m_has_killed = true;
-        throw NoRoom(node + ": its container ran out of memory, and the node may have been killed");
+        throw NoRoom(
+            node + ": its container ran out of memory, and the node may have been killed; see `rmqha failover detect`");
     }
     return finished;
 }

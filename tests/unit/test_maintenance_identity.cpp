@@ -138,3 +138,26 @@ TEST_CASE("no tool is run on a host where no node runs, which may have been wipe
     CHECK(runner.done() == std::vector<std::string>{"rabbit@a: " + line});
     CHECK((answers.at(0).identity && !answers.at(1).identity));
 }
+
+TEST_CASE("a container that has no room for a tool is known by its age", "[maintenance]")
+{
+    struct FullRunner : test::FakeRunner {
+        std::string lack_of_memory(std::string const& /*node*/, base::TimePoint /*deadline*/,
+                                   base::Stop const& /*stop*/) override
+        {
+            return "full";
+        }
+        runner::Status status(std::string const& /*node*/, base::TimePoint /*deadline*/,
+                              base::Stop const& /*stop*/) override
+        {
+            return {.process = runner::ProcessState::running, .uptime = std::chrono::hours(7)};
+        }
+    } runner;
+    IdentityScene const scene;
+    std::vector<std::string> const names{"rabbit@a"};
+    auto const answers =
+        maintenance::ask_hosts(runner, {.snapshot = scene.snapshot, .names = names, .deadline = base::k_never},
+                               base::SystemClock(), base::Stop());
+    CHECK(runner.done().empty());
+    CHECK(answers.at(0).identity.value().uptime == std::chrono::hours(7));
+}
