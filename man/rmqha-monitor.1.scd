@@ -50,7 +50,8 @@ become critical at the second level.
 
 *NODE-NOT-READY* (nodes)
 	The node runs, but its pod is not ready: critical, because its Service sends it no clients. Or its container is not
-	healthy: a warning. The finding names the probe and its last failure. This needs a context that reaches Kubernetes or
+	healthy: a warning. The finding names the probe and its last failure. It is also reported for a pod that no Service
+	selects, as during a recovery. This needs a context that reaches Kubernetes or
 	Docker; see NODE HOSTS in *rmqha*(1).
 
 *NODE-MAINTENANCE* (nodes)

@@ -59,7 +59,7 @@ ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string
     add_context_option(context, report.stuck);
     answer(context, output::escaped_lines(recovery_page(report)),
            with_changed(context, recovery_json(report), !report.entries.empty()));
-    if (report.stuck) {
+    if (report.stuck || !left_to_undo(report).empty()) {
         return ExitCode::no;
     }
     bool const whole = std::ranges::all_of(

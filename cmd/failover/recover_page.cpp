@@ -124,7 +124,9 @@ std::string recovery_page(RecoveryReport const& report)
         return text + "What each queue loses is known only when the survivors are running; rmqha then asks again.\n";
     }
     text += report.dry_run && !report.entries.empty() ? "" : given_up_note(report.given_up, report.facts);
-    text += report.given_up.empty() && report.waits.empty() ? recover::left_to_undo(report.facts) : "";
+    if (auto const left = left_to_undo(report); !left.empty()) {
+        return text + left;
+    }
     auto const* const nothing = report.has_doubts ? "needs no recovery: nothing to do, but see rmqha monitor check"
                                                   : "is healthy: nothing to do";
     bool const needs_boot = std::ranges::any_of(report.entries, [](auto const& entry) {
@@ -143,9 +145,15 @@ std::string recovery_page(RecoveryReport const& report)
     return text + fmt::format("{} {}{}\n", report.what, end, reservation_of(report.comparison));
 }
 
+std::string left_to_undo(RecoveryReport const& report)
+{
+    bool const is_over = report.given_up.empty() && report.waits.empty() && !(report.dry_run && !report.entries.empty());
+    return is_over ? recover::left_to_undo(report.facts) : "";
+}
+
 ordered_json recovery_json(RecoveryReport const& report)
 {
-    auto json = output::document({{"recovered", !report.dry_run && !report.stuck && is_healthy(report.comparison)},
+    auto json = output::document({{"recovered", !report.dry_run && !report.stuck && left_to_undo(report).empty() && is_healthy(report.comparison)},
                                   {"dry_run", report.dry_run},
                                   {"steps", ordered_json::array()},
                                   {"nodes", ordered_json::array()}});

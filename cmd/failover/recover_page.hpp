@@ -37,4 +37,7 @@ std::string rescue_plan_page(recover::RescuePlan const& plan);
 std::string recovery_page(RecoveryReport const& report);
 nlohmann::ordered_json recovery_json(RecoveryReport const& report);
 
+/// What keeps clients from the pods although the nodes are back; empty if nothing does.
+std::string left_to_undo(RecoveryReport const& report);
+
 } // namespace rmqha::cmd

@@ -63,8 +63,8 @@ std::string unready(health::Snapshot const& snapshot)
             return fmt::format("{}: {}", node.label(), node.readiness->reason);
         }
     }
-    auto const gap = std::ranges::find(snapshot.gaps, health::k_not_ready, &health::Gap::code);
-    return gap == snapshot.gaps.end() ? "" : gap->reason;
+    auto const* const gap = health::readiness_gap(snapshot);
+    return gap == nullptr ? "" : gap->reason;
 }
 
 /// Repeats `look` until it finds nothing missing, or for so long; returns what it found last.

@@ -289,7 +289,7 @@ std::vector<Gap> unknown_of(Snapshot const& snapshot)
     }
     bool const some_told = unknown.empty();
     std::ranges::copy_if(snapshot.gaps, std::back_inserter(unknown),
-                         [](Gap const& gap) { return gap.code == k_metadata_no_majority || gap.code == k_not_ready; });
+                         [](Gap const& gap) { return gap.code == k_metadata_no_majority || (gap.code == k_not_ready && !gap.skipped); });
     for (Node const& node : snapshot.nodes) {
         if (node.state == NodeState::unreachable) {
             auto const why = node.amqp.by_tls_server ? node.amqp.reason : "only its peers report it as running";

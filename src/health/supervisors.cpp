@@ -32,10 +32,33 @@ struct SupervisorAccess {
         return runner::make_host_runner(named, {}, runner::shared_ssh_masters());
     }
 
-    void ask_about(Node& node, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop) const
+    /// For the runner.
+    std::string name_of(Node const& node) const
     {
         bool const has_no_name = node.name.empty() || (by_address && !node.address.empty());
-        auto const name = has_no_name ? "rabbit@" + node.address.substr(0, node.address.rfind(':')) : node.name;
+        return has_no_name ? "rabbit@" + node.address.substr(0, node.address.rfind(':')) : node.name;
+    }
+
+    void add_exclusions(Snapshot& snapshot, runner::Runner const& runner,
+                        std::future<std::optional<runner::StatefulSet>> answer) const
+    {
+        try {
+            auto const set = answer.get();
+            for (auto& node : snapshot.nodes) {
+                if (set && node.readiness && node.readiness->is_ready) {
+                    node.readiness = exclusion_of(runner.pod(name_of(node)), *set).value_or(*node.readiness);
+                }
+            }
+        } catch (base::Error const& error) {
+            snapshot.gaps.push_back(
+                skipped_gap_of(codes::Fact::readiness, "cluster",
+                               fmt::format("which pods the Services select is not known: {}", error.what())));
+        }
+    }
+
+    void ask_about(Node& node, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop) const
+    {
+        auto const name = name_of(node);
         try {
             auto const status = runner.status(name, deadline, stop);
             if (containers && status.process == runner::ProcessState::stopped) {
@@ -56,11 +79,15 @@ struct SupervisorAccess {
     void operator()(Snapshot& snapshot, Supervisors which, base::TimePoint deadline, base::Stop const& stop) const
     {
         constexpr auto k_host_time = std::chrono::seconds(3); // the watermark is checked in any case
-        if (which == Supervisors::none || (!containers && which != Supervisors::all)) {
+        if (which == Supervisors::none || (!containers && which != Supervisors::all) ||
+            std::ranges::none_of(snapshot.nodes, &Node::up)) {
             return;
         }
         deadline = containers ? deadline : std::min(deadline, std::chrono::steady_clock::now() + k_host_time);
         auto const runner = runner_for(snapshot);
+        auto set = std::async(std::launch::async, [&, first = name_of(snapshot.nodes.front())] {
+            return runner->stateful_set(first, deadline, stop);
+        });
         std::vector<std::pair<Node const*, std::future<void>>> answers;
         for (auto& node : snapshot.nodes) {
             if (node.up()) {
@@ -80,6 +107,7 @@ struct SupervisorAccess {
         unknown.move_to(snapshot.gaps);
         std::for_each(snapshot.gaps.begin() + before, snapshot.gaps.end(),
                       [&](Gap& gap) { gap.skipped = !containers; });
+        add_exclusions(snapshot, *runner, std::move(set));
     }
 
     void add_unknown(NodeGaps& gaps, Node const& node, std::string const& why) const
@@ -112,13 +140,37 @@ AskSupervisors supervisors_of(session::Session& session)
     return access;
 }
 
+std::optional<runner::Readiness> exclusion_of(std::string const& pod, runner::StatefulSet const& set)
+{
+    if (set.services.empty() || std::ranges::any_of(set.services, [&](auto const& one) {
+            return one.only_pod.empty() || one.only_pod == pod;
+        })) {
+        return std::nullopt;
+    }
+    auto const& service = set.services.front();
+    bool const has_none = set.member(service.only_pod).state == runner::SetMember::State::absent;
+    return runner::Readiness{.is_ready = false,
+                             .is_enforced = has_none,
+                             .is_unselected = true,
+                             .reason = fmt::format("Service {} selects {}", service.name,
+                                                   has_none ? "no pod" : "only pod " + service.only_pod),
+                             .status_command = "rmqha failover recover --cluster --dry-run"};
+}
+
+Gap const* readiness_gap(Snapshot const& snapshot)
+{
+    auto const found =
+        std::ranges::find_if(snapshot.gaps, [](Gap const& gap) { return gap.code == k_not_ready && !gap.skipped; });
+    return found == snapshot.gaps.end() ? nullptr : &*found;
+}
+
 bool is_awaited(Node const& node, Snapshot const& snapshot)
 {
     std::vector<runner::Readiness> all;
     for (auto const& one : snapshot.nodes) {
         all.push_back(one.readiness.value_or(runner::Readiness{}));
     }
-    return node.is_unready() && !runner::is_check_broken(all);
+    return node.is_unready() && !node.readiness->is_unselected && !runner::is_check_broken(all);
 }
 
 void add_readiness_finding(Node const& node, std::vector<Finding>& out)

@@ -4,6 +4,9 @@
 
 #include <functional>
 
+namespace rmqha::runner {
+struct StatefulSet;
+}
 namespace rmqha::session {
 class Session;
 }
@@ -18,6 +21,12 @@ using AskSupervisors = std::function<void(Snapshot&, Supervisors, base::TimePoin
 
 /// For the session's nodes. It asks nobody if the context does not say how to reach their hosts or pods.
 AskSupervisors supervisors_of(session::Session& session);
+
+/// Of a ready pod, if the Services for clients have all been narrowed to something else, as a recovery does. Pure.
+std::optional<runner::Readiness> exclusion_of(std::string const& pod, runner::StatefulSet const& set);
+
+/// Why it is not known whether the nodes are ready; null if it is. Pure.
+Gap const* readiness_gap(Snapshot const& snapshot);
 
 /// Whether a command that has started the node is to wait for it yet. Pure.
 bool is_awaited(Node const& node, Snapshot const& snapshot);

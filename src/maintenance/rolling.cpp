@@ -66,9 +66,9 @@ std::optional<Stuck> why_not_ready(Node const& node, health::Snapshot const& sna
         return Stuck{node.name, "it runs, but " + node.readiness->reason,
                      "Find out why: " + node.readiness->status_command};
     }
-    auto const gap = std::ranges::find(snapshot.gaps, health::k_not_ready, &health::Gap::code);
-    return gap == snapshot.gaps.end() ? std::nullopt
-                                      : std::optional(Stuck{node.name, gap->reason, "Check it: rmqha monitor status"});
+    auto const* const gap = health::readiness_gap(snapshot);
+    return gap == nullptr ? std::nullopt
+                          : std::optional(Stuck{node.name, gap->reason, "Check it: rmqha monitor status"});
 }
 
 /// The first of the nodes that were restarted and do not have everything back yet.

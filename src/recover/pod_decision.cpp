@@ -114,10 +114,10 @@ std::string left_to_undo(Facts const& facts)
         return {};
     }
     std::ranges::copy(resume_operator(facts.orchestrator), std::back_inserter(lines));
-    return fmt::format(
-        "Clients still cannot reach all pods. To send them to all pods again:{}\nIf you have saved messages, put them "
-        "back: rmqha queue load FILE\n",
-        orchestrator::shown(lines));
+    return fmt::format("All nodes are running, but clients cannot reach all pods. To send them to all pods "
+                       "again:{}\nIf you have saved messages, put them "
+                       "back: rmqha queue load FILE\n",
+                       orchestrator::shown(lines));
 }
 
 } // namespace rmqha::recover

@@ -19,6 +19,7 @@ struct Readiness {
     bool is_ready = true;
     bool is_enforced = false;     ///< clients are sent only to those that are ready; Docker sends them regardless
     bool is_early = false;        ///< its probe has not had the time to pass
+    bool is_unselected = false;   ///< its pod is ready, but no Service selects it: no wait will change that
     std::string reason{};         ///< why it is not: "pod mq-0 is not ready: its readiness probe (TCP amqp) …"
     std::string status_command{}; ///< shows more
 };

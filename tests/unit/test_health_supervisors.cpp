@@ -1,6 +1,7 @@
 #include "health/detection.hpp"
 #include "health/report.hpp"
 #include "health/supervisors.hpp"
+#include "runner/stateful_set.hpp"
 #include "support/catch.hpp"
 #include "support/health_samples.hpp"
 
@@ -44,4 +45,17 @@ TEST_CASE("memory is measured against the limit that the node reaches first", "[
     CHECK_THAT(health::findings_of(snapshot, {}).at(0).evidence, Contains("90 % of its container's limit"));
     node.memory_limit = 95U;
     CHECK_THAT(health::findings_of(snapshot, {}).at(0).evidence, Contains("95 % of the high watermark"));
+}
+
+TEST_CASE("a ready pod that no Service selects gets no clients", "[supervisors]")
+{
+    runner::StatefulSet set{.name = "mq",
+                            .members = {{.pod = "mq-0", .ordinal = 0, .state = runner::SetMember::State::ready}},
+                            .services = {{"mq", "mq-0"}}};
+    CHECK_FALSE(health::exclusion_of("mq-0", set));
+    CHECK(health::exclusion_of("mq-1", set).value().reason == "Service mq selects only pod mq-0");
+    set.services[0].only_pod = "no-pod";
+    CHECK(health::exclusion_of("mq-0", set).value().is_enforced);
+    set.services.push_back({"other"});
+    CHECK_FALSE(health::exclusion_of("mq-0", set));
 }
