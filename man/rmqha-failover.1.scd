@@ -173,6 +173,9 @@ either if they have crashed on a running node, or are non-voters.
 *STOP-NODE-DOWN*, *STOP-NODE-DRAINING*, *STOP-NODE-UNREACHABLE*
 	Warnings: another node is already down, in maintenance, or cannot be reached from here.
 
+*STOP-DATA-LOST*
+	The node's data would be deleted with its pod or container, or nothing would create its pod again.
+
 *STOP-NODE-NOT-READY*
 	Another node's pod is not ready, or its container not healthy. This is a reason not to stop a ready node if the ready
 	ones that are left would be no majority of the nodes. Otherwise it is a warning.

@@ -843,6 +843,9 @@ Rules:
 *AUDIT-CONTAINER-HOST-NAME*
 	A Docker container has no fixed host name, so its replacement would be a new, empty node.
 
+*AUDIT-CONTAINER-VOLUME*
+	A node's data is deleted with its pod or container, or its pod has no controller.
+
 *AUDIT-CONTAINER-MEMORY*
 	A node's memory watermark is not below the memory limit of its container.
 

@@ -111,6 +111,7 @@ void judge(CanStopReport& report, safety::StopFacts const& facts, zones::Layout 
            CanStopOptions const& options)
 {
     auto question = options.question;
+    question.ends_containers = true;
     report.answers.clear();
     for (auto const& nodes : chosen_nodes(facts.snapshot, layout, options)) {
         question.nodes = nodes;

@@ -69,6 +69,23 @@ Findings container_host_name(Facts const& facts)
     return unless_unknown(std::move(findings), k_code, facts);
 }
 
+Findings container_volume(Facts const& facts)
+{
+    constexpr auto* k_code = "AUDIT-CONTAINER-VOLUME";
+    Findings findings;
+    for (auto const& [node, container] : facts.orchestrator.containers) {
+        if (!container.lost_on_stop.empty()) {
+            findings.push_back({k_code,
+                                Severity::warning,
+                                {node},
+                                1,
+                                container.lost_on_stop,
+                                "deploy it so that its data survives a restart, on a persistent volume"});
+        }
+    }
+    return unless_unknown(std::move(findings), k_code, facts);
+}
+
 Findings container_memory(Facts const& facts)
 {
     constexpr auto* k_code = "AUDIT-CONTAINER-MEMORY";

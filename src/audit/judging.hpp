@@ -63,6 +63,7 @@ Findings few_cores(Facts const& facts);
 
 Findings container_order(Facts const& facts);
 Findings container_host_name(Facts const& facts);
+Findings container_volume(Facts const& facts);
 Findings container_memory(Facts const& facts);
 
 Findings zone_unknown(Facts const& facts);

@@ -119,6 +119,7 @@ std::vector<Rule> const& rules()
         {"AUDIT-NODE-CORES", "node with a single CPU core", few_cores},
         {"AUDIT-CONTAINER-ORDER", "pods that wait for each other after a full restart", container_order},
         {"AUDIT-CONTAINER-HOST-NAME", "containers without a fixed host name", container_host_name},
+        {"AUDIT-CONTAINER-VOLUME", "data that is deleted with its pod or container", container_volume},
         {"AUDIT-CONTAINER-MEMORY", "memory watermark above the container's limit", container_memory},
         {k_zone_unknown, "nodes whose zone is not known", zone_unknown},
         {"AUDIT-ZONE-CLUSTER", "zones whose loss stops the cluster", zone_cluster},

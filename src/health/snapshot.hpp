@@ -130,8 +130,9 @@ struct Node {
     std::string configured_zone{}; ///< this and the next are sources of zones::layout_of(); empty: none
     std::string tagged_zone{};
     std::vector<TlsListener> tls_listeners{}; ///< only if they were asked for
-    std::optional<runner::Readiness> readiness{}; ///< this and the next: see supervisors.hpp
+    std::optional<runner::Readiness> readiness{}; ///< this and what follows: see supervisors.hpp
     std::optional<HardMemoryLimit> hard_memory_limit{};
+    std::string lost_on_stop{}; ///< see runner::Container
 
     /// Maintenance mode is a state of its own, whatever it does to a probe.
     bool is_unready() const noexcept { return readiness && !readiness->is_ready && state != NodeState::draining; }

@@ -66,6 +66,7 @@ struct SupervisorAccess {
             }
             auto const supervision = status.supervision.value_or(runner::Supervision{});
             node.readiness = supervision.readiness;
+            node.lost_on_stop = status.container ? status.container->lost_on_stop : "";
             if (supervision.memory_limit && !supervision.is_bypassed) {
                 node.hard_memory_limit = {*supervision.memory_limit, containers ? "container" : "unit"};
             }

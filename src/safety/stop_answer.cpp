@@ -22,8 +22,9 @@ struct Kind {
 };
 
 /// In the order they are told.
-constexpr std::array<Kind, 24> k_kinds{{
+constexpr std::array<Kind, 25> k_kinds{{
     {"STOP-NO-NODE-LEFT", "no node would be left", ""},
+    {"STOP-DATA-LOST", "1 node would lose its data", "nodes would lose their data"},
     {"STOP-METADATA-MAJORITY", "the metadata store would lose its majority", ""},
     {k_partition_handling, "the nodes left would be a minority", ""},
     {"STOP-STREAM-COORDINATOR", "streams would lose their coordinator", ""},

@@ -204,6 +204,14 @@ void add_present_objections(StopFacts const& facts, StopQuestion const& question
     for (Node const& node : snapshot.nodes) {
         bool const stops = question.nodes.contains(node.label());
         add_alarms(node, stops, out);
+        if (stops && question.ends_containers && !node.lost_on_stop.empty()) {
+            out.push_back({.code = "STOP-DATA-LOST",
+                           .severity = Severity::critical,
+                           .object = node.label(),
+                           .reason = node.lost_on_stop,
+                           .remedy = "deploy it so that its data survives a restart, on a persistent volume",
+                           .lasting = true});
+        }
         if (node.partitions && !node.partitions->empty()) {
             out.push_back({.code = "STOP-PARTITION",
                            .severity = Severity::critical,

@@ -29,6 +29,15 @@ TEST_CASE("a container without a host name is told to keep the one that its data
     CHECK_THAT(judged(facts, "AUDIT-CONTAINER-HOST-NAME").front().remedy, Catch::Contains("hostname: 0123456789ab"));
 }
 
+TEST_CASE("a container's data must survive it")
+{
+    auto facts = clean_facts();
+    auto& container = facts.orchestrator.containers["rabbit@a"];
+    CHECK(verdict(facts, "AUDIT-CONTAINER-VOLUME") == Severity::ok);
+    container.lost_on_stop = "its data is on a temporary volume";
+    CHECK(verdict(facts, "AUDIT-CONTAINER-VOLUME") == Severity::warning);
+}
+
 TEST_CASE("the memory watermark must be below the container's limit")
 {
     auto facts = clean_facts();

@@ -269,3 +269,11 @@ TEST_CASE("a ready node is not stopped while that leaves clients a minority of t
     facts.snapshot.gaps = {health::gap_of(codes::Fact::readiness, "cluster", "forbidden")};
     CHECK(the("STOP-NOT-KNOWN", unknown(facts)).reason == "forbidden");
 }
+
+TEST_CASE("a node whose data goes with its pod may be drained, but not stopped", "[safety]")
+{
+    auto facts = test::stop_facts();
+    facts.snapshot.nodes[0].lost_on_stop = "its data is on a temporary volume";
+    CHECK(present(facts, {.nodes = {"r1@h1"}}).empty());
+    CHECK(the("STOP-DATA-LOST", present(facts, {.nodes = {"r1@h1"}, .ends_containers = true})).severity == Severity::critical);
+}
