@@ -131,6 +131,15 @@ public:
         }
     }
 
+    void require_right_to_stop(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
+    {
+        if (m_pods) {
+            auto words = m_tool->act(node, Act::stop, {});
+            words.insert(words.end(), {"--dry-run=server", "--ignore-not-found"});
+            run_tool(words, node, deadline, stop);
+        }
+    }
+
     Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
         auto now = inspect(node, deadline, stop);

@@ -10,6 +10,7 @@ std::string require_restartable(Runner& runner, std::string const& node, base::T
                                 base::Stop const& stop)
 {
     if (runner.platform(node) != Platform::host) {
+        runner.require_right_to_stop(node, deadline, stop);
         return {};
     }
     auto const refuse = [&](std::string const& reason, std::string const& remedy) {

@@ -148,6 +148,8 @@ public:
         return run(node, job, stop);
     }
     virtual void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) = 0;
+    /// Throws Error(denied) if Kubernetes would refuse Act::stop.
+    virtual void require_right_to_stop(std::string const& /*node*/, base::TimePoint /*deadline*/, base::Stop const& /*stop*/) {}
     virtual Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) = 0;
     ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop)
     {

@@ -3,6 +3,7 @@
 #include "base/units.hpp"
 #include "orchestrator/facts.hpp"
 #include "runner/make.hpp"
+#include "runner/restart.hpp"
 #include "runner/tool.hpp"
 #include "runner/tool_room.hpp"
 #include "support/catch.hpp"
@@ -400,6 +401,15 @@ TEST_CASE("a probe that runs a tool needs room as well", "[runner]")
     CHECK(runner::lack_of_memory_in({.memory_limit = 384 * k_mib}, 250 * k_mib).empty());
     CHECK_THAT(runner::lack_of_memory_in({.memory_limit = 384 * k_mib, .probes_run_tools = true}, 250 * k_mib),
                Contains("its probe"));
+}
+
+TEST_CASE("the right to delete a pod is tried before a restart begins", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl});
+    pod.answer("", "Error from server (Forbidden)", 1);
+    CHECK(test::error_of([&] { require_restartable(*pod.runner(), k_pod_node, base::k_never, base::Stop()); }).code() ==
+          base::ExitCode::denied);
+    CHECK_THAT(pod.calls(), Contains("[delete][pod][mq-0][--dry-run=server]"));
 }
 
 TEST_CASE("without the right to read it, the StatefulSet is a gap", "[runner]")
