@@ -134,7 +134,7 @@ void refuse_upgrade_of_pods(runner::Runner const& runner, std::string const& nod
 
 /// Returns the nodes that rmqha does not drain: a preStop hook does, or there is no room for the tool. Throws Error(no)
 /// if a node would lose its data when it stops.
-std::set<std::string> inspect_containers(Context& context, runner::Runner& runner,
+std::set<std::string> inspect_containers(Context& context, runner::Runner& runner, RollingOptions const& options,
                                          std::vector<std::string> const& nodes)
 {
     std::set<std::string> undrained;
@@ -145,9 +145,12 @@ std::set<std::string> inspect_containers(Context& context, runner::Runner& runne
                         "No node was stopped.");
         }
         auto const lack = runner.lack_of_memory(node, context.clock.now() + k_inspection_time, context.stop);
+        if (!lack.empty() && !options.emit.empty()) {
+            throw Error(ExitCode::no, fmt::format("{}: the tools of a script could get it killed: {}", node, lack),
+                        "Leave out --emit: rmqha restarts such a node without them.");
+        }
         if (!lack.empty()) {
-            context.console.warn(
-                fmt::format("{} is stopped without a drain, which could get it killed: {}", node, lack));
+            context.console.warn(fmt::format("{} will not be drained, since that could get it killed: {}", node, lack));
         }
         if (container && (container->drains_on_stop || !lack.empty())) {
             undrained.insert(node);
@@ -235,6 +238,9 @@ std::vector<std::string> typed_commands(runner::Runner const& runner, RollingOpt
         lines.push_back(fmt::format("env {} {}", base::shell_line(hook.environment), base::shell_line(hook.argv)));
     }
     lines.push_back(runner.describe(node, runner::Act::start));
+    if (auto line = runner.describe_wait_for_ready(node); !line.empty()) {
+        lines.push_back(std::move(line));
+    }
     return lines;
 }
 
@@ -305,9 +311,6 @@ Script script_for(BrokerAccess& access, RollingReport const& plan, safety::StopF
         }
         step.lines.insert(step.lines.end(), planned.commands.begin(), planned.commands.end());
         step.lines.push_back(awaiting_line(planned.node, runner));
-        if (auto line = runner.describe_wait_for_ready(planned.node); !line.empty()) {
-            step.lines.push_back(std::move(line));
-        }
         script.steps.push_back(std::move(step));
     }
     if (!options.no_rebalance) {
@@ -362,7 +365,8 @@ ExitCode roll(Context& context, RollingOptions const& options)
     auto const stops = stops_of(facts.snapshot, wanted);
     require_restartable(context, access.runner(), stops, context.dry_run() || !options.emit.empty());
     facts = bystanders.gate().complete(std::move(facts), stops);
-    auto plan = planned(access, facts, wanted, options, inspect_containers(context, access.runner(), wanted.nodes));
+    auto plan =
+        planned(access, facts, wanted, options, inspect_containers(context, access.runner(), options, wanted.nodes));
     for (auto& node : plan.plan) {
         node.zone = layout.zone_of(node.node);
     }
