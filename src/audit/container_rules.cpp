@@ -107,8 +107,9 @@ Findings container_memory(Facts const& facts)
                  fmt::format("its memory watermark is {}, and its container's limit {}: the node is killed before it "
                              "blocks publishers",
                              base::format_size(*node->memory_limit), base::format_size(limit)),
-                 fmt::format("set vm_memory_high_watermark.absolute = {} in rabbitmq.conf, which is 60% of the limit",
-                             limit / 10 * 6)});
+                 fmt::format(
+                     "set vm_memory_high_watermark.absolute = {}MiB in rabbitmq.conf, which is 60% of the limit",
+                     (limit / 10 * 6) >> 20U)});
         }
     }
     return unless_unknown(std::move(findings), k_code, facts);

@@ -49,6 +49,9 @@ TEST_CASE("the memory watermark must be below the container's limit")
     CHECK(verdict(facts, "AUDIT-CONTAINER-MEMORY") == Severity::ok);
     container.memory_limit = 1000;
     CHECK(verdict(facts, "AUDIT-CONTAINER-MEMORY") == Severity::warning);
+    node.memory_limit = 512U << 20U;
+    container.memory_limit = 512U << 20U;
+    CHECK_THAT(judged(facts, "AUDIT-CONTAINER-MEMORY").front().remedy, Catch::Contains("= 307MiB"));
     node.memory_limit.reset();
     CHECK(verdict(facts, "AUDIT-CONTAINER-MEMORY") == Severity::unknown);
 }
