@@ -80,8 +80,8 @@ void add_different_clusters(Snapshot const& snapshot, std::vector<Finding>& out)
         {"VIEWS-DISAGREE", Severity::critical, "cluster",
          fmt::format("nodes belong to different clusters: {}", fmt::join(parts, "; ")),
          is_no_cluster
-             ? "if they are meant to be one cluster, turn on peer discovery, which some Helm charts leave off. It "
-               "applies only to empty nodes; join each of the others: rmqha cluster join NODE --to NODE"
+             ? "peer discovery is probably off, as in some Helm charts; turn it on for new nodes. To make one cluster of "
+               "these, join all but one to that one, which empties them: rmqha cluster join NODE --to NODE"
              : "leave out the nodes that belong elsewhere. If some have lost their data, reset none by hand; this finds "
                "the side that has the data: rmqha failover recover --cluster --dry-run",
          "different clusters"});

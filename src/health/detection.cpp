@@ -368,6 +368,9 @@ bool are_all_separate(Snapshot const& snapshot)
 
 std::optional<Minority> minority_of(Snapshot const& snapshot)
 {
+    if (are_all_separate(snapshot)) { // each has its own majority
+        return std::nullopt;
+    }
     Minority minority{.connected = snapshot.running.size(),
                       .all = snapshot.members ? snapshot.members->size() : snapshot.nodes.size()};
     for (Node const& node : snapshot.nodes) {

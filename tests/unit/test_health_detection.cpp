@@ -345,6 +345,7 @@ TEST_CASE("separate brokers are no cluster, also for the check of partitions, an
     CHECK(findings[0].severity == health::Severity::critical);
     CHECK_THAT(findings[0].remedy, Catch::Contains("peer discovery"));
     CHECK(health::detect(snapshot).nodes[2].remedy == findings[0].remedy);
+    CHECK_FALSE(health::minority_of(snapshot));
 
     snapshot.nodes = {snapshot.nodes[0], snapshot.nodes[0]}; // two addresses of one node
     CHECK_FALSE(health::are_all_separate(snapshot));
