@@ -821,6 +821,9 @@ The causes have these codes:
 *NODE-DOWN*
 	A node does not serve now. The output shows what systemd, Docker or Kubernetes reports of it.
 
+*NODE-NOT-READY*
+	A node serves, but its pod is not ready now, and so gets no clients.
+
 *NODE-SILENT*
 	A node's log ends at the time when the other nodes lost contact with it.
 

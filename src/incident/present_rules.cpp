@@ -105,6 +105,15 @@ void add_present(logs::Diagnosis& diagnosis, std::vector<Present> const& nodes, 
         if (one.has_disk_alarm) {
             add_alarm(causes, {.code = "DISK-ALARM", .first = now, .last = now, .nodes = {one.node}}, "disk");
         }
+        if (auto const readiness = one.status.supervision.value_or(runner::Supervision{}).readiness;
+            one.serves && readiness && !readiness->is_ready && readiness->is_enforced) {
+            causes.push_back({.code = "NODE-NOT-READY",
+                              .first = now,
+                              .last = now,
+                              .nodes = {one.node},
+                              .summary = fmt::format("{} runs, but {}", one.node, readiness->reason),
+                              .remedy = "find out why: " + readiness->status_command});
+        }
         bool const has_log =
             std::ranges::any_of(diagnosis.logs, [&](auto const& log) { return log.node == one.node && !log.problem; });
         if (!one.gap.empty()) {
