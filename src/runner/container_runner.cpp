@@ -350,8 +350,14 @@ private:
         try {
             auto const file =
                 log_file_in(run_tool(m_tool->logs(node, k_since_banner, Log::current), node, deadline, stop));
+            if (!file) { // a node that waits for its peers has printed no banner yet
+                auto const usual = fmt::format("/var/log/rabbitmq/{}.log", node);
+                return exec(node, {.argv = {"test", "-s", usual}, .input = {}, .deadline = deadline}, stop).status == 0
+                           ? usual
+                           : "";
+            }
             std::lock_guard const lock(m_mutex);
-            return file ? m_log_files[{node, run}] = *file : "";
+            return m_log_files[{node, run}] = *file;
         } catch (Error const&) { // reading the log will say why
             return {};
         }

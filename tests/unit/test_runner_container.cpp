@@ -243,6 +243,7 @@ TEST_CASE("the context of docker or kubectl is named in every command", "[runner
     for (auto const tool : {Containers::Tool::docker, Containers::Tool::kubectl}) {
         StandIn const pinned({.tool = tool, .context = "staging"});
         pinned.describe(tool == Containers::Tool::docker ? docker_state("running") : PodText{}.json());
+        pinned.answer("[info]");
         pinned.run({"true"});
         pinned.read(pinned.runner()->places(k_pod_node, base::k_never, base::Stop()).log, 100);
         std::istringstream calls(pinned.act(Act::stop));
@@ -476,8 +477,8 @@ TEST_CASE("a node in a container logs to its standard output, unless it has a fo
 {
     StandIn const docker({.tool = Containers::Tool::docker});
     docker.describe(docker_state("running"));
-    docker.answer("a line\n");
-    CHECK(docker.read(docker.runner()->places(k_pod_node, base::k_never, base::Stop()).log, 5000) == "a line\n");
+    docker.answer("[info] a line\n");
+    CHECK(docker.read(docker.runner()->places(k_pod_node, base::k_never, base::Stop()).log, 5000) == "[info] a line\n");
     CHECK(docker.calls().ends_with("docker[logs][--tail][51][mq-0]\n"));
     docker.read("/var/lib/rabbitmq/.erlang.cookie", UINT64_MAX);
     CHECK(docker.calls().ends_with("docker[exec][mq-0][env][LC_ALL=C][cat][--][/var/lib/rabbitmq/.erlang.cookie]\n"));
@@ -497,11 +498,12 @@ TEST_CASE("a running container logs to the file that its banner names, unless it
     CHECK(pod.places().log == "/log/a.log");
     CHECK_FALSE(pod.places().log_is_output);
     for (auto const& output :
-         Lines{banner + "2026-01-01 [info] <0.1.0> node", "\n  Logs: <stdout>\n\n  Config file(s):\n/a", ""}) {
+         Lines{banner + "2026-01-01 [info] <0.1.0> node", "\n  Logs: <stdout>\n\n  Config file(s):\n/a"}) {
         pod.answer(output);
         CHECK(pod.places().log_is_output);
     }
-    pod.answer(banner);
+    pod.answer(""); // no banner yet, and the usual file exists
+    CHECK(pod.places().log == "/var/log/rabbitmq/" + k_pod_node + ".log");
     pod.describe(PodText{.status = k_crash_loop}.json());
     CHECK(pod.places().log_is_output);
 }
