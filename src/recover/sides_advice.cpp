@@ -157,7 +157,7 @@ Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptie
         !lines.empty()) {
         lines.push_back(rescue);
         stuck.remedy +=
-            facts.orchestrator.set->deletes_claims
+            facts.orchestrator.set->deletes_claims && std::ssize(survivors) < facts.orchestrator.set->replicas
                 ? "Scaling down would delete claims, so this sets whenScaled to Retain; set it back when all is over. "
                 : "";
         stuck.remedy += "Remove the other pods, and go on without them:" + orchestrator::shown(lines);
