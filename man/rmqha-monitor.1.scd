@@ -153,8 +153,8 @@ become critical at the second level.
 
 *MEMORY-HIGH* (memory)
 	Memory use is close to the limit that the node will reach first: the high watermark, or the limit of its container or
-	systemd unit, at which it is killed. Those two are read if the context says how to reach the nodes' hosts. If a host
-	does not answer within three seconds, only the watermark is checked. The topic includes ALARM-MEMORY.
+	systemd unit, at which it is killed. Those two are read if the context says how to reach the nodes' hosts. If Docker
+	or a host does not answer, the latter within three seconds, only the watermark is checked. The topic includes ALARM-MEMORY.
 
 *DISK-LOW* (disk)
 	Free disk space is close to the alarm's limit; the topic includes ALARM-DISK.

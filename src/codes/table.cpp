@@ -205,7 +205,9 @@ std::string_view unchecked_without(Fact fact)
     case Fact::user_limits:
         return "limits of users";
     case Fact::hard_memory_limit:
-        return "memory limits of units";
+        return "hard memory limits";
+    case Fact::readiness:
+        return "readiness";
     case Fact::logs:
         return "logs";
     default:

@@ -106,8 +106,9 @@ struct SupervisorAccess {
         }
         auto const before = std::ssize(snapshot.gaps);
         unknown.move_to(snapshot.gaps);
-        std::for_each(snapshot.gaps.begin() + before, snapshot.gaps.end(),
-                      [&](Gap& gap) { gap.skipped = !containers; });
+        // Docker sends clients to an unhealthy container, and may run each node on another host.
+        bool const is_needed = containers && containers->tool == runner::Containers::Tool::kubectl;
+        std::for_each(snapshot.gaps.begin() + before, snapshot.gaps.end(), [&](Gap& gap) { gap.skipped = !is_needed; });
         add_exclusions(snapshot, *runner, std::move(set));
     }
 
