@@ -109,7 +109,8 @@ def start_control_plane(work):
     start_daemon(work, "kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", f"--advertise-address={ADDRESS}",
                  f"--tls-cert-file={certificate}", f"--tls-private-key-file={key}", f"--token-auth-file={work}/tokens",
                  f"--service-account-key-file={certificate}", f"--service-account-signing-key-file={key}",
-                 "--service-account-issuer=sandbox", "--service-cluster-ip-range=10.79.0.0/24")
+                 "--authorization-mode=RBAC", "--service-account-issuer=sandbox",
+                 "--service-cluster-ip-range=10.79.0.0/24")
     # The daemons have a file of their own, since tests change the user's.
     config = {"apiVersion": "v1", "kind": "Config", "current-context": CONTEXT,
               "clusters": [{"name": CONTEXT, "cluster": {"server": API_SERVER, "certificate-authority": str(certificate)}}],

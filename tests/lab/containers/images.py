@@ -50,15 +50,20 @@ def name_of(image):
         return json.load(archive.extractfile("manifest.json"))[0]["RepoTags"][0]
 
 
-def broker_image(work, root, series):
-    """Debian's RabbitMQ from the tree `root`, laid out like the official image."""
-    layer = work / "broker.tar"
+def broker_image(work, root, series, conda_server=None):
+    """Debian's RabbitMQ from the tree `root`, or conda-forge's on top of that tree, laid out like the official image."""
+    layer = work / f"broker-{series}.tar"
     left_out = ["proc/*", "sys/*", "dev/*", "run/*", "tmp/*", "usr/share/doc", "usr/share/man", "usr/share/locale",
                 "usr/sbin/rabbitmq*", "etc/passwd", "etc/group", "etc/rabbitmq", "var/lib/rabbitmq", "var/log/rabbitmq"]
     run(["tar", "-C", root, "--numeric-owner", "--anchored", *(f"--exclude=./{path}" for path in left_out), "-cf", layer, "."])
     server = next(Path(root, "usr/lib/rabbitmq/lib").glob("rabbitmq_server-*")).relative_to(root)
     own = {"uid": UID, "gid": UID}
+    programs = f"/{server}/sbin"
     with tarfile.open(layer, "a") as archive:
+        if conda_server:  # it works only where it was installed
+            prefix = Path(conda_server).parents[1]
+            archive.add(prefix)
+            programs = f"{conda_server}/sbin:{prefix}/bin"
         add(archive, "etc/passwd", f"root:x:0:0::/root:/bin/sh\nrabbitmq:x:{UID}:{UID}::/var/lib/rabbitmq:/bin/sh\n")
         add(archive, "etc/group", f"root:x:0:\nrabbitmq:x:{UID}:\n")
         for directory in ("etc/rabbitmq", "etc/rabbitmq/conf.d", "var/lib/rabbitmq", "var/log/rabbitmq"):
@@ -69,7 +74,7 @@ def broker_image(work, root, series):
     return pack(layer, f"rabbitmq:{series}-management", {
         "Entrypoint": ["docker-entrypoint.sh"], "Cmd": ["rabbitmq-server"], "Volumes": {"/var/lib/rabbitmq": {}},
         # With the last, the script rabbitmq-server makes Erlang the first process.
-        "Env": [f"PATH=/{server}/sbin:/usr/local/bin:/usr/sbin:/usr/bin", "HOME=/var/lib/rabbitmq", "LANG=C.UTF-8",
+        "Env": [f"PATH={programs}:/usr/local/bin:/usr/sbin:/usr/bin", "HOME=/var/lib/rabbitmq", "LANG=C.UTF-8",
                 "RUNNING_UNDER_SYSTEMD=true"]})
 
 

@@ -5,9 +5,10 @@ from pathlib import Path
 from lab.containers import engines, images, sandbox
 
 SERIES = "4.3"
+MNESIA_SERIES = "4.1"
 
 
-def start_engine():
+def start_engine(with_mnesia=False):
     """Returns the directory for logs, and the name of rmqha's image."""
     work, tools, broker = (Path(os.environ[name]) for name in ("WORK", "TOOLS", "BROKER"))
     sandbox.furnish(work)
@@ -15,6 +16,8 @@ def start_engine():
     if not monitor.exists():
         monitor = images.monitor_image(work, work / "bin/rmqha")
     loaded = [images.broker_image(work, broker, SERIES), monitor]
+    if with_mnesia:
+        loaded.append(images.broker_image(work, broker, MNESIA_SERIES, os.environ["MNESIA_BROKER"]))
     if os.environ["PLATFORM"] == "docker":
         engines.start_docker(work, tools, loaded)
     else:

@@ -1,4 +1,5 @@
 """Incidents in which Kubernetes is the obstacle. test_containers.py runs this module in the sandbox."""
+import functools
 import os
 import re
 import subprocess
@@ -10,16 +11,19 @@ from lab.containers.images import MONITOR
 from lab.page import Command, File, read_page
 from lab.program import ANY, ROOT, run
 from lab.wait import wait_until
+from system.containers.charts import Chart
 from system.containers.deployments import rmqha
 from system.containers.engine import start_engine
-from system.containers.shapes import Chart, Operator, Publisher
+from system.containers.shapes import Operator, Publisher, run_rmqha_as_account
 
 PRINTED = re.compile(r"^  ((?:kubectl|rmqha) .*)$|^When nothing there is needed any more: (rmqha .*)$", re.MULTILINE)
 
 
 @pytest.fixture(scope="module")
 def work():
-    return start_engine()[0]
+    directory = start_engine()[0]
+    run_rmqha_as_account(directory)
+    return directory
 
 
 @pytest.fixture(autouse=True)
@@ -47,18 +51,22 @@ def publisher(shape):
 def mend(shape, publisher):
     """Pastes what recover prints, and answers yes, until it has recovered. Returns all that it has said."""
     said = ""
-    for _ in range(8):
+    for _ in range(9):
         result = rmqha("failover recover --cluster --yes --deadline 10m", exits=(0, 1))
         assert result.code == 0 or PRINTED.search(result.out), "it prints no remedy"
         said += result
-        for line in map("".join, PRINTED.findall(result.out.partition("Clients still")[2] if result.code == 0 else result.out)):
+        claims = shape.claims()
+        for line in map("".join, PRINTED.findall(result.out if result.code else "")):
             print("$", line, flush=True)
             print(run(line, timeout=900, env=os.environ | {"RMQHA_YES": "true"}), flush=True)
             if " --lost " in line:
                 publisher.await_progress()
+        assert "delete pvc" in result.out or claims <= shape.claims()
+        shape.after_change()
         if result.code == 0:
             break
     assert result.code == 0
+    shape.after_recovery(said)
     shape.await_pods()
     for dump in Path().glob("saved-*.dump"):
         rmqha("queue load --yes", dump, "jobs")
@@ -135,7 +143,7 @@ def test_survivor_in_the_middle_has_restarted(shape, publisher):
     assert publisher.lost() <= last
 
 
-@pytest.mark.parametrize("shape", [Chart], indirect=True)
+@pytest.mark.parametrize("shape", [functools.partial(Chart, when_scaled="Delete")], ids=["Chart"], indirect=True)
 def test_clients_have_used_the_empty_cluster(shape, publisher):
     """The survivor is down meanwhile, and so lacks what was confirmed between its stop and the loss. When it is back,
     it looks for the queue's leader on an emptied pod, and finds that of the new queue."""
@@ -178,5 +186,6 @@ def test_guide_as_printed(work):
                 assert step.missing_line(output) is None
             else:
                 events[step.text]()
+        shape.after_recovery((ROOT / "docs/kubernetes.md").read_text())
         publisher.await_progress()
         assert publisher.lost() == set()

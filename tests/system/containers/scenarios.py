@@ -94,7 +94,7 @@ def test_rolling_restart(cluster):
 
 @kubernetes
 def test_rolling_upgrade(cluster):
-    refused(cluster, "set image", "cluster rolling-upgrade --to 4.3 --hook true --yes", exits=(1, 64))
+    refused(cluster, "Set an image", "cluster rolling-upgrade --to 4.3 --hook true --yes", exits=(1, 64))
 
 
 @docker
@@ -247,3 +247,18 @@ def test_compose_without_hostname(cluster, tmp_path, monkeypatch):
         assert plain("consume orders --count 1").out == "kept\n"
         assert not [one for one in plain.json("monitor audit", exits=1)["findings"] if "CONTAINER" in one["code"]]
         run("docker compose down --volumes")
+
+
+@docker
+def test_unhealthy_container(cluster, tmp_path, monkeypatch):
+    run(["docker", "run", "--detach", "--name", "lone", "--hostname", "lone", "--memory", "384m", "-p", "5772:5672",
+         "-p", "15772:15672", "--health-cmd", "curl -f localhost:15672", "--health-interval", "1s", f"rabbitmq:{SERIES}-management"])
+    monkeypatch.chdir(tmp_path)
+    with from_outside(cluster):
+        wait_until("the node", lambda: "startup complete" in run("docker logs lone"))
+        rmqha("context import docker lone")
+        lone = rmqha.using("--context", "lone")
+        expect(r"unhealthy: its health check \(curl\) last failed with: .*not found", lone("monitor check nodes", exits=1).flat)
+        expect("container's limit of 384", lone("monitor check memory --memory-usage-max 10", exits=1).flat)
+        lone("failover recover --cluster")  # it is the check that is wrong
+    run("docker rm --force --volumes lone")

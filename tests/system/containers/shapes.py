@@ -2,6 +2,8 @@
 import contextlib
 import itertools
 import json
+import os
+import re
 import secrets
 import threading
 import uuid
@@ -10,14 +12,23 @@ from pathlib import Path
 import pika
 
 from lab.containers import engines
-from lab.program import ANY, run
+from lab.program import ANY, ROOT, run
 from lab.wait import wait_until
 from lab.witness import QUORUM, Broker, take_all
 from system.containers.engine import SERIES
 
+ACCOUNT = "account.kubeconfig"
 IMAGE = f"rabbitmq:{SERIES}-management"
 DISCOVERY = "cluster_formation.peer_discovery_backend = rabbit_peer_discovery_k8s\nlog.console = true\n"
 PORTS = [{"name": name, "containerPort": port} for name, port in (("epmd", 4369), ("amqp", 5672), ("management", 15672))]
+
+
+def run_rmqha_as_account(work):
+    """kubectl and Helm stay the administrator's. See Shape.limit_rights()."""
+    wrapper, program = work / "bin/rmqha", work / "bin/rmqha-itself"
+    wrapper.rename(program)
+    wrapper.write_text(f'#!/bin/sh\nKUBECONFIG={work / ACCOUNT} exec {program} "$@"\n')
+    wrapper.chmod(0o755)
 
 
 def mounts(**paths):
@@ -27,6 +38,7 @@ def mounts(**paths):
 class Shape:
     """In a namespace of its own. `name`: of the StatefulSet; `service`: the one for clients."""
     name = service = claim = None
+    replicas = 3
 
     def __init__(self, space=None):
         self.space, self.password = space or f"n{uuid.uuid4().hex[:6]}", secrets.token_hex(12)
@@ -63,6 +75,7 @@ class Shape:
     def __enter__(self):
         run(["kubectl", "create", "namespace", self.space])
         self.deploy()
+        self.limit_rights()
         self.await_pods()
         return self
 
@@ -70,13 +83,34 @@ class Shape:
         self.kubectl(f"delete statefulset {self.name} --cascade=orphan", exits=ANY)
         self.kubectl("delete pod --all --grace-period 1 --wait=false")
 
+    def limit_rights(self):
+        """From now on, rmqha is a service account of this namespace that may do what the guide lists, and no more."""
+        table = re.search(r"needs the rights to \|\n.*\n((?:\|.*\n)+)", (ROOT / "docs/kubernetes.md").read_text())[1]
+        rights = [re.findall(r"(?!and\b)\b[\w/]+", part) for row in table.splitlines() for part in row.split("|")[2].split(";")]
+        rules = [{"apiGroups": ["", "apps"], "verbs": [verb], "resources": kinds} for verb, *kinds in rights]
+        self.apply(self.thing("Role", "rmqha", "rbac.authorization.k8s.io/v1", rules=rules))
+        self.kubectl("create serviceaccount rmqha")
+        self.kubectl(f"create rolebinding rmqha --role rmqha --serviceaccount {self.space}:rmqha")
+        config = json.loads(run("kubectl config view --raw -o json").out)
+        config["users"][0]["user"] = {"token": self.kubectl("create token rmqha --duration 3h").out.strip()}
+        engines.write_yaml(Path(os.environ["WORK"], ACCOUNT), config)
+
+    def after_change(self):
+        """Printed commands have just been pasted."""
+
+    def after_recovery(self, said):
+        """`said`: all that rmqha has printed."""
+
+    def claims(self):
+        return {one["metadata"]["uid"] for one in self.get("pvc")["items"] if "deletionTimestamp" not in one["metadata"]}
+
     def endpoints(self):
         """The addresses that kube-proxy would send clients to."""
         slices = self.get(f"endpointslices -l kubernetes.io/service-name={self.service}")["items"]
         return [one["addresses"][0] for part in slices for one in part["endpoints"] or [] if one["conditions"]["ready"]]
 
     def await_pods(self):
-        wait_until("three pods serve clients", lambda: len(self.endpoints()) == 3, 600)
+        wait_until("all pods serve clients", lambda: len(self.endpoints()) == self.replicas, 600)
 
     def make_follower(self, ordinal):
         """A survivor that leads may fill the empty pods by itself, and then there is no incident."""
@@ -150,32 +184,6 @@ class Operator(Shape):
                                  "periodSeconds": 5, "timeoutSeconds": 5, "failureThreshold": 60},
                 "lifecycle": {"preStop": {"exec": {"command": ["/bin/bash", "-c", hook]}}}},
                 {"ownerReferences": [owner]}))
-
-
-class Chart(Shape):
-    """The usual image, pods in order, probes that want RabbitMQ running, and no Prometheus plugin."""
-    name, service, claim = "mq", "mq", "data"
-
-    def deploy(self):
-        def secret(name, key):
-            return {"name": name, "valueFrom": {"secretKeyRef": {"name": "mq", "key": key}}}
-
-        probe = {"exec": {"command": ["rabbitmq-diagnostics", "-q", "check_running"]}, "timeoutSeconds": 30}
-        home = "/var/lib/rabbitmq"
-        self.apply(
-            self.thing("Secret", "mq", stringData={"password": self.password, "cookie": secrets.token_hex(16)}),
-            self.thing("ConfigMap", "mq-config", data={"enabled_plugins": "[rabbitmq_peer_discovery_k8s,rabbitmq_management].",
-                                                       "rabbitmq.conf": DISCOVERY + "cluster_name = mq\n"}),
-            *self.stateful_set("OrderedReady", {
-                "securityContext": {"fsGroup": 999, "runAsUser": 999, "runAsGroup": 999},
-                "volumes": [{"name": "config", "configMap": {"name": "mq-config"}}],
-                "initContainers": [{
-                    "name": "cookie", "image": IMAGE, "env": [secret("COOKIE", "cookie")], "volumeMounts": mounts(data=home),
-                    "command": ["sh", "-c", f'cd {home}; rm -f .erlang.cookie; umask 377; echo "$COOKIE" >.erlang.cookie']}]}, {
-                "env": [{"name": "RABBITMQ_DEFAULT_USER", "value": "admin"}, secret("RABBITMQ_DEFAULT_PASS", "password")],
-                "resources": {"requests": {"cpu": "300m"}}, "volumeMounts": mounts(data=home, config="/etc/rabbitmq"),
-                "readinessProbe": probe | {"periodSeconds": 15},
-                "livenessProbe": probe | {"initialDelaySeconds": 120, "periodSeconds": 30}}))
 
 
 class Publisher(threading.Thread):

@@ -1,4 +1,4 @@
-"""Runs scenarios.py and incidents.py on a real Docker and a real Kubernetes, each in a sandbox. See README.md here."""
+"""Runs scenarios.py, incidents.py and releases.py on a real Docker and a real Kubernetes, each in a sandbox. See README.md here."""
 import os
 import shutil
 import sys
@@ -10,12 +10,12 @@ import pytest
 from lab.cluster import server_of
 from lab.containers import sandbox
 from lab.program import ROOT, Unavailable, run
-from system.containers import engine, incidents, scenarios
+from system.containers import engine, incidents, releases, scenarios
 
 
 @pytest.mark.parametrize("module, platform, other", [
-    (scenarios, "docker", "kubernetes"), (scenarios, "kubernetes", "docker"), (incidents, "kubernetes", "docker")],
-    ids=["docker", "kubernetes", "incidents"])
+    (scenarios, "docker", "kubernetes"), (scenarios, "kubernetes", "docker"), (incidents, "kubernetes", "docker"),
+    (releases, "kubernetes", "docker")], ids=["docker", "kubernetes", "incidents", "releases"])
 def test_scenarios(pytestconfig, module, platform, other):
     if os.geteuid() != 0:
         raise Unavailable("the sandbox needs root")
@@ -30,7 +30,8 @@ def test_scenarios(pytestconfig, module, platform, other):
     # Nothing of the caller's environment, which may name a Docker host or a Kubernetes cluster.
     path = f"{work}/bin:{tools}/debian/usr/bin:{tools}/debian/usr/sbin:{tools}/conda/bin:/usr/sbin:/usr/bin"
     environment = {"PATH": path, "HOME": work / "home", "KUBECONFIG": work / "kubeconfig", "LANG": "C.UTF-8",
-                   "WORK": work, "TOOLS": tools, "BROKER": server_of(engine.SERIES)[1], "PLATFORM": platform}
+                   "WORK": work, "TOOLS": tools, "BROKER": server_of(engine.SERIES)[1], "PLATFORM": platform,
+                   "MNESIA_BROKER": server_of(engine.MNESIA_SERIES)[1]}
     status = 1
     try:
         status = sandbox.run_inside(
