@@ -215,3 +215,11 @@ def test_the_audit_asks_the_hosts_how_partitions_are_handled(site):
 def test_a_drill_says_that_systemd_was_sooner(site, newest):
     site.three_nodes(newest)
     assert "again before --hold was over" in site.rmqha("failover drill --fault kill --hold 30s --rate 20 --yes").flat
+
+
+def test_memory_is_measured_against_the_limit_of_the_unit(site, version):
+    server = site.three_nodes(version)[0]
+    site.rmqha("monitor check memory")
+    used = site.rmqha.json("monitor status", exits=ANY)["nodes"][0]["memory_used_bytes"]
+    server.run(f"systemctl set-property --runtime rabbitmq-server MemoryMax={4 * used}")
+    assert "of its unit's limit" in site.rmqha("monitor check memory --memory-usage-max 15", exits=1).flat
