@@ -968,20 +968,33 @@ rmqha runs a temporary one with the same image and volumes, and without a networ
 Pods are stopped by _kubectl delete pod_ and started again by Kubernetes, so stopping a node restarts it. A pod cannot
 be paused or upgraded in place, and its data cannot be moved aside; commands that would have to do so refuse, and say
 what works instead. To kill a node, rmqha halts its Erlang VM, and Kubernetes restarts the container. rmqha needs the
-rights to get and delete pods, to get pods/log, and to create pods/exec. To see why a pod is missing, it needs to get
-statefulsets, and to list pods, persistentvolumeclaims and services; without those rights it says that this is not known.
+rights to get and delete pods, to get pods/log, and to create pods/exec. To see why a pod is missing or not ready, it
+needs to get statefulsets, and to list pods, persistentvolumeclaims, services and events; without those rights it says
+that this is not known.
+
+Whether a pod is ready, or a container healthy, is part of its node's health. It is asked with these runners, and with
+*--via* _kubectl_. Rolling restarts, recoveries and drills wait for it, except where all containers fail Docker's health
+check although their nodes serve. *monitor status*, *check*, *watch*, *serve* and *usage* also read the memory limit of
+each container or, if the context has settings for reaching the hosts, of each unit.
+
+Each of RabbitMQ's tools takes about 80 MiB of a container's memory limit, and so does a probe that runs one. Where there
+is no room for that, the kernel might kill the node. A command that only reads then starts no tool, and says so. A rolling
+restart stops the node without a drain. Other commands ask; such tools then run one at a time, and none runs after one was
+killed. *--yes* does not agree for *failover recover* and the *cluster* commands that would run a tool beside every node.
 
 rmqha does not stop a container that was started with _--rm_, a pod that has no controller, or a pod whose data would
 be deleted with it.
 
-The log is the standard output of the container, unless *--runner-log-folder* is given. If Kubernetes has restarted
-the container, the log of the previous one is read too. The log of a deleted pod or container is lost.
+The log is the standard output of the container, or the file that the node names there when it starts, or that in
+*--runner-log-folder*. If Kubernetes has restarted the container, the output of the previous one is read too. The log of a
+deleted pod or container is lost. The data is where the container's _RABBITMQ\_MNESIA\_DIR_ or _RABBITMQ\_MNESIA\_BASE_
+says, or else in *--runner-home*.
 
 Before a command changes anything on the nodes, it checks that the hosts, containers or pods run the nodes that answer
 at the configured addresses, and not those of another cluster with the same names. It compares the uptime and the
 cluster ID that _rabbitmqctl_ reports there with those from the management API and the metrics. If they differ, or if no
 running node can be asked on its host, the command exits with 1. For *failover drill* and *bench stress*, every node
-must confirm.
+must confirm. Pods that are reached by *--via* _kubectl_ need no such check.
 
 If the nodes report neither value at their addresses, there is nothing to compare. The command then continues, unless
 RabbitMQ runs in containers or pods and *--runner-context* is not set.
