@@ -127,7 +127,8 @@ std::string group_text(Group const& group, std::size_t limit, output::Layout lay
         text += line(fmt::format("{} {}: {}", first.code, first.object, first.reason));
     } else {
         text += line(fmt::format("{}: {}", first.code,
-                                 first.severity == Severity::skipped ? "not checked" : safety::summary_of(first.code, group.size())));
+                                 first.severity == Severity::skipped ? "not checked"
+                                                                     : safety::summary_of(first.code, group.size())));
         for (std::size_t i = 0; i < std::min(limit, group.size()); ++i) {
             text += std::string(k_text_column, ' ') + line(group[i]->object + ": " + group[i]->reason);
         }

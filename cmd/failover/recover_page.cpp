@@ -147,13 +147,15 @@ std::string recovery_page(RecoveryReport const& report)
 
 std::string left_to_undo(RecoveryReport const& report)
 {
-    bool const is_over = report.given_up.empty() && report.waits.empty() && !(report.dry_run && !report.entries.empty());
+    bool const is_over =
+        report.given_up.empty() && report.waits.empty() && !(report.dry_run && !report.entries.empty());
     return is_over ? recover::left_to_undo(report.facts) : "";
 }
 
 ordered_json recovery_json(RecoveryReport const& report)
 {
-    auto json = output::document({{"recovered", !report.dry_run && !report.stuck && left_to_undo(report).empty() && is_healthy(report.comparison)},
+    auto json = output::document({{"recovered", !report.dry_run && !report.stuck && left_to_undo(report).empty() &&
+                                                    is_healthy(report.comparison)},
                                   {"dry_run", report.dry_run},
                                   {"steps", ordered_json::array()},
                                   {"nodes", ordered_json::array()}});

@@ -88,7 +88,10 @@ bool is_role(std::string const& on)
 /// Another fault, after whose repair the cluster becomes as good for others as it was.
 class RestoringFault final : public Fault {
 public:
-    RestoringFault(std::unique_ptr<Fault> fault, std::function<void()> restore) : m_fault(std::move(fault)), m_restore(std::move(restore)) {}
+    RestoringFault(std::unique_ptr<Fault> fault, std::function<void()> restore)
+        : m_fault(std::move(fault)), m_restore(std::move(restore))
+    {
+    }
 
     void begin() override { m_fault->begin(); }
     void mend() override

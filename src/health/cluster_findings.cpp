@@ -66,7 +66,8 @@ void add_different_clusters(Snapshot const& snapshot, std::vector<Finding>& out)
     std::vector<std::string> parts;
     bool const is_no_cluster = are_all_separate(snapshot);
     if (is_no_cluster) {
-        parts.push_back(fmt::format("each of the {} is a broker of its own, with its own queues", snapshot.nodes.size()));
+        parts.push_back(
+            fmt::format("each of the {} is a broker of its own, with its own queues", snapshot.nodes.size()));
     } else if (different.size() > 1) {
         for (auto const& [name, who] : different) {
             parts.push_back(fmt::format("{} belongs to \"{}\"", joined(who), name));
@@ -76,15 +77,16 @@ void add_different_clusters(Snapshot const& snapshot, std::vector<Finding>& out)
     } else {
         return;
     }
-    out.push_back(
-        {"VIEWS-DISAGREE", Severity::critical, "cluster",
-         fmt::format("nodes belong to different clusters: {}", fmt::join(parts, "; ")),
-         is_no_cluster
-             ? "peer discovery is probably off, as in some Helm charts; turn it on for new nodes. To make one cluster of "
-               "these, join all but one to that one, which empties them: rmqha cluster join NODE --to NODE"
-             : "leave out the nodes that belong elsewhere. If some have lost their data, reset none by hand; this finds "
-               "the side that has the data: rmqha failover recover --cluster --dry-run",
-         "different clusters"});
+    out.push_back({"VIEWS-DISAGREE", Severity::critical, "cluster",
+                   fmt::format("nodes belong to different clusters: {}", fmt::join(parts, "; ")),
+                   is_no_cluster
+                       ? "peer discovery is probably off, as in some Helm charts; turn it on for new nodes. To make "
+                         "one cluster of "
+                         "these, join all but one to that one, which empties them: rmqha cluster join NODE --to NODE"
+                       : "leave out the nodes that belong elsewhere. If some have lost their data, reset none by hand; "
+                         "this finds "
+                         "the side that has the data: rmqha failover recover --cluster --dry-run",
+                   "different clusters"});
     out.back().covers = {"PARTITION"}; // no node reports one, but to clients it is the same
 }
 

@@ -288,8 +288,9 @@ std::vector<Gap> unknown_of(Snapshot const& snapshot)
         }
     }
     bool const some_told = unknown.empty();
-    std::ranges::copy_if(snapshot.gaps, std::back_inserter(unknown),
-                         [](Gap const& gap) { return gap.code == k_metadata_no_majority || (gap.code == k_not_ready && !gap.skipped); });
+    std::ranges::copy_if(snapshot.gaps, std::back_inserter(unknown), [](Gap const& gap) {
+        return gap.code == k_metadata_no_majority || (gap.code == k_not_ready && !gap.skipped);
+    });
     for (Node const& node : snapshot.nodes) {
         if (node.state == NodeState::unreachable) {
             auto const why = node.amqp.by_tls_server ? node.amqp.reason : "only its peers report it as running";
@@ -354,8 +355,9 @@ bool is_cluster_of_its_own(Node const& node, Snapshot const& snapshot)
     return std::ranges::any_of(snapshot.nodes, [&](Node const& peer) {
         bool const outnumbers =
             !node.cluster_id.empty() && !peer.cluster_id.empty() && with_id(peer.cluster_id) > with_id(node.cluster_id);
-        bool const is_another = peer.view && (peer.view->members.size() > 1 ||
-                                              (knows_no_member(peer) && node.view && peer.view->members != node.view->members));
+        bool const is_another =
+            peer.view && (peer.view->members.size() > 1 ||
+                          (knows_no_member(peer) && node.view && peer.view->members != node.view->members));
         return outnumbers || (knows_no_member(node) && is_another);
     });
 }

@@ -123,7 +123,8 @@ void add_nodes(Exposition& out, Snapshot const& snapshot)
     out.family("node_memory_limit_bytes", "gauge", "Memory high watermark; publishers are blocked above it.");
     add_figure(out, snapshot, [](Node const& node) { return node.memory_limit; });
     if (std::ranges::any_of(snapshot.nodes, [](Node const& node) { return node.hard_memory_limit.has_value(); })) {
-        out.family("node_memory_hard_limit_bytes", "gauge", "Memory limit of its container or unit; it is killed there.");
+        out.family("node_memory_hard_limit_bytes", "gauge",
+                   "Memory limit of its container or unit; it is killed there.");
         add_figure(out, snapshot, [](Node const& node) {
             return node.hard_memory_limit ? std::optional(node.hard_memory_limit->bytes) : std::nullopt;
         });

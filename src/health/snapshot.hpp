@@ -137,7 +137,10 @@ struct Node {
     /// Maintenance mode is a state of its own, whatever it does to a probe.
     bool is_unready() const noexcept { return readiness && !readiness->is_ready && state != NodeState::draining; }
     /// Whether the node is killed before it blocks publishers.
-    bool has_lower_hard_limit() const noexcept { return hard_memory_limit && (!memory_limit || *memory_limit >= hard_memory_limit->bytes); }
+    bool has_lower_hard_limit() const noexcept
+    {
+        return hard_memory_limit && (!memory_limit || *memory_limit >= hard_memory_limit->bytes);
+    }
     /// In bytes: the watermark or the hard limit, whichever it reaches first.
     base::Told<std::uint64_t> first_memory_limit() const
     {

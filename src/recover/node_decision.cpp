@@ -40,7 +40,9 @@ std::string remedy_of(Facts const& facts, Node const& node, Tried const& tried)
     case Kind::cookie_exposed:
         return fmt::format("Run chmod 400 {} there, and try again.", node.life.trouble->subject);
     case Kind::setting_refused:
-        if (auto const home = facts.orchestrator.member(node.name) != nullptr ? home_of_settings(facts.orchestrator) : ""; !home.empty()) {
+        if (auto const home =
+                facts.orchestrator.member(node.name) != nullptr ? home_of_settings(facts.orchestrator) : "";
+            !home.empty()) {
             return fmt::format("Correct or remove that in {}. Then delete the pod, which skips its back-off, and try "
                                "again:\n  {} delete pod {}",
                                home, facts.orchestrator.set->kubectl, facts.orchestrator.members.at(node.name).pod);

@@ -82,7 +82,8 @@ private:
         }
         try {
             auto const now = m_world.runner.status(m_awaited, look_until(m_world), m_world.stop).supervision;
-            if (now && now->readiness && now->readiness->is_early && now->run == m_facts.node(m_awaited).supervision.value_or(runner::Supervision{}).run) {
+            auto const& before = m_facts.node(m_awaited).supervision;
+            if (now && before && now->run == before->run && now->readiness && now->readiness->is_early) {
                 return Wait{m_awaited, now->readiness->reason};
             }
         } catch (base::Error const&) { // the full look will say why

@@ -93,11 +93,13 @@ struct Status {
 /// One of RabbitMQ's tools was not started, because it could have got the node killed. See Runner::lack_of_memory().
 class NoRoom : public base::Error {
 public:
-    static constexpr auto* k_remedy = "Raise the container's memory limit. To see what takes the memory: rmqha monitor usage";
+    static constexpr auto* k_remedy =
+        "Raise the container's memory limit. To see what takes the memory: rmqha monitor usage";
     explicit NoRoom(std::string const& message) : Error(base::ExitCode::no, message, k_remedy) {}
 };
 
-/// Whether a tool may start there all the same. `lack`: see Runner::lack_of_memory(). Called from any thread, one at a time.
+/// Whether a tool may start there all the same. `lack`: see Runner::lack_of_memory(). Called from any thread, one at a
+/// time.
 using Consent = std::function<bool(std::string const& node, std::string const& lack)>;
 
 /// The last `most` bytes of a file.
@@ -133,23 +135,28 @@ public:
 
     /// Runs it to its end, or kills it at its deadline.
     virtual base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) = 0;
-    /// Each of RabbitMQ's tools is an Erlang VM, which counts towards the memory limit of the node's container. This says
-    /// how much room there is, if that is too little; else it is empty. run() then throws NoRoom, unless it has consent.
-    virtual std::string lack_of_memory(std::string const& /*node*/, base::TimePoint /*deadline*/, base::Stop const& /*stop*/)
+    /// Each of RabbitMQ's tools is an Erlang VM, which counts towards the memory limit of the node's container. This
+    /// says how much room there is, if that is too little; else it is empty. run() then throws NoRoom, unless it has
+    /// consent.
+    virtual std::string lack_of_memory(std::string const& /*node*/, base::TimePoint /*deadline*/,
+                                       base::Stop const& /*stop*/)
     {
         return {};
     }
     /// Null: there is none, as at first.
     virtual void set_consent(Consent const& /*consent*/) {}
-    /// As run(), for a command on the files in the home of a stopped node: mv, cp, `rabbitmqctl force_boot`. Docker runs
-    /// it in a temporary container with the node's volumes. Kubernetes cannot, and Error(usage) is thrown.
+    /// As run(), for a command on the files in the home of a stopped node: mv, cp, `rabbitmqctl force_boot`. Docker
+    /// runs it in a temporary container with the node's volumes. Kubernetes cannot, and Error(usage) is thrown.
     virtual base::Finished run_offline(std::string const& node, Job const& job, base::Stop const& stop)
     {
         return run(node, job, stop);
     }
     virtual void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) = 0;
     /// Throws Error(denied) if Kubernetes would refuse Act::stop.
-    virtual void require_right_to_stop(std::string const& /*node*/, base::TimePoint /*deadline*/, base::Stop const& /*stop*/) {}
+    virtual void require_right_to_stop(std::string const& /*node*/, base::TimePoint /*deadline*/,
+                                       base::Stop const& /*stop*/)
+    {
+    }
     virtual Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) = 0;
     ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop)
     {
@@ -193,7 +200,8 @@ public:
     /// The command line that a person would type here for the same, quoted for a shell.
     virtual std::string describe(std::string const& node, std::vector<std::string> const& argv) const = 0;
     virtual std::string describe(std::string const& node, Act act) const = 0;
-    /// The same for waiting until its pod is ready, or its container's health check has passed or failed; empty on a host.
+    /// The same for waiting until its pod is ready, or its container's health check has passed or failed; empty on a
+    /// host.
     virtual std::string describe_wait_for_ready(std::string const& /*node*/) const { return {}; }
     virtual std::string describe_offline(std::string const& node, std::vector<std::string> const& argv) const
     {

@@ -11,10 +11,10 @@ namespace rmqha::runner {
 std::vector<std::string> memory_use_command()
 {
     // Control groups v1, then v2. A sandbox such as gVisor may show neither.
-    return {
-        "sh", "-c",
-        R"sh(cd /sys/fs/cgroup && cat memory/memory.stat || cat "./$(sed -n s/^0:://p /proc/self/cgroup)/memory.stat" || )sh"
-        "grep -hs ^VmRSS: /proc/[0-9]*/status"};
+    return {"sh", "-c",
+            R"sh(cd /sys/fs/cgroup && cat memory/memory.stat || )sh"
+            R"sh(cat "./$(sed -n s/^0:://p /proc/self/cgroup)/memory.stat" || )sh"
+            "grep -hs ^VmRSS: /proc/[0-9]*/status"};
 }
 
 std::optional<std::uint64_t> memory_use_in(std::string const& output)

@@ -38,7 +38,7 @@ struct StopQuestion {
     /// behind by what passes between two looks at their figures, 5 s on RabbitMQ 3: thousands of messages.
     std::uint64_t lag_max = 100'000;
     Disturbance disturbance = Disturbance::stop;
-    bool ends_containers = false; ///< the nodes really stop, which deletes the data of some containers
+    bool ends_containers = false;        ///< the nodes really stop, which deletes the data of some containers
     std::set<std::string> connections{}; ///< of close_connections: only these, which are on `nodes`
 };
 

@@ -99,7 +99,8 @@ bool leaves_too_few_ready(health::Snapshot const& snapshot, StopQuestion const& 
     bool takes_one = false;
     for (Node const& node : snapshot.nodes) {
         ready += stays.contains(node.name) && !node.is_unready() ? 1U : 0U;
-        takes_one = takes_one || (question.nodes.contains(node.label()) && node.state == NodeState::running && !node.is_unready());
+        takes_one = takes_one ||
+                    (question.nodes.contains(node.label()) && node.state == NodeState::running && !node.is_unready());
     }
     return takes_one && 2 * ready <= snapshot.nodes.size();
 }
@@ -112,11 +113,12 @@ void add_unready_nodes(health::Snapshot const& snapshot, StopQuestion const& que
     }
     for (Node const& node : snapshot.nodes) {
         if (node.is_unready() && !question.nodes.contains(node.label())) {
-            out.push_back({.code = k_node_not_ready,
-                           .severity = severity,
-                           .object = node.label(),
-                           .reason = node.readiness->reason,
-                           .remedy = "wait until it is ready, or find out why it is not: " + node.readiness->status_command});
+            out.push_back(
+                {.code = k_node_not_ready,
+                 .severity = severity,
+                 .object = node.label(),
+                 .reason = node.readiness->reason,
+                 .remedy = "wait until it is ready, or find out why it is not: " + node.readiness->status_command});
         }
     }
 }
@@ -286,7 +288,8 @@ void add_unknown_objections(StopFacts const& facts, std::vector<Objection>& out)
                            .reason = gap.reason,
                            .remedy = gap.remedy});
         } else if (!gap.skipped && !gap.partial && // hidden vhosts: see below
-                   (gap.code == "QUEUE-DOWN" || gap.code == "PARTITION" || gap.code == "VIEWS-DISAGREE" || gap.code == health::k_not_ready)) {
+                   (gap.code == "QUEUE-DOWN" || gap.code == "PARTITION" || gap.code == "VIEWS-DISAGREE" ||
+                    gap.code == health::k_not_ready)) {
             add(gap.object.text(), gap.reason, gap.remedy);
         }
     }

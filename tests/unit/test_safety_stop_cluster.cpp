@@ -275,5 +275,6 @@ TEST_CASE("a node whose data goes with its pod may be drained, but not stopped",
     auto facts = test::stop_facts();
     facts.snapshot.nodes[0].lost_on_stop = "its data is on a temporary volume";
     CHECK(present(facts, {.nodes = {"r1@h1"}}).empty());
-    CHECK(the("STOP-DATA-LOST", present(facts, {.nodes = {"r1@h1"}, .ends_containers = true})).severity == Severity::critical);
+    CHECK(the("STOP-DATA-LOST", present(facts, {.nodes = {"r1@h1"}, .ends_containers = true})).severity ==
+          Severity::critical);
 }

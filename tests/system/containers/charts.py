@@ -43,7 +43,8 @@ class Chart(Shape):
     def layout(self):
         source = "secretKeyRef" if self.login_in == "Secret" else "configMapKeyRef"
         return {"image": IMAGE,
-                "env": variables(RABBITMQ_DEFAULT_USER="admin", RABBITMQ_DEFAULT_PASS={source: {"name": "mq", "key": "password"}}),
+                "env": variables(RABBITMQ_DEFAULT_USER="admin",
+                                 RABBITMQ_DEFAULT_PASS={source: {"name": "mq", "key": "password"}}),
                 "volumeMounts": mounts(data="/var/lib/rabbitmq", logs="/var/log/rabbitmq")}
 
     def container(self):

@@ -129,7 +129,8 @@ def reading_commands():
     on_hosts = re.compile(r"monitor |failover |queue (repair|rebalance)|"
                           r"cluster (drain|revive|rolling-restart|forget|enable-flags)")
     for case in CASES:
-        line = re.sub(r" --(context|zone|alertmanager) \S+", "", case.line).format(series="4.2", free_port=15693, data="", vhost="")
+        line = re.sub(r" --(context|zone|alertmanager) \S+", "", case.line)
+        line = line.format(series="4.2", free_port=15693, data="", vhost="")
         line = line.replace(" rabbit4", " rabbit2").replace(" rabbit", " mq-").replace("mq-3", "mq-2").replace(" three", " mq")
         if case.kind == "reads" or (case.kind == "plans" and on_hosts.match(line)):
             yield case, line + " --dry-run" * (case.kind == "plans" and not line.startswith("monitor "))
@@ -146,7 +147,8 @@ def test_full_pods():
 
         for case, line in sorted(reading_commands(), key=lambda one: one[0].needs == "record"):
             if case.endless:  # script gives it a terminal
-                run(["script", "-qec", f"timeout --foreground 10 rmqha {line}", "/dev/null"], exits=124, env=os.environ | {"TERM": "xterm"})
+                run(["script", "-qec", f"timeout --foreground 10 rmqha {line}", "/dev/null"], exits=124,
+                    env=os.environ | {"TERM": "xterm"})
             else:
                 rmqha(line, exits=(0, 1, 2, 3, 69))
         for line in ("monitor bundle --dry-run", "cluster upgrade-check --to 4.2", "failover recover --cluster --dry-run"):

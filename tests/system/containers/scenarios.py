@@ -252,7 +252,8 @@ def test_compose_without_hostname(cluster, tmp_path, monkeypatch):
 @docker
 def test_unhealthy_container(cluster, tmp_path, monkeypatch):
     run(["docker", "run", "--detach", "--name", "lone", "--hostname", "lone", "--memory", "384m", "-p", "5772:5672",
-         "-p", "15772:15672", "--health-cmd", "curl -f localhost:15672", "--health-interval", "1s", f"rabbitmq:{SERIES}-management"])
+         "-p", "15772:15672", "--health-cmd", "curl -f localhost:15672", "--health-interval", "1s",
+         f"rabbitmq:{SERIES}-management"])
     monkeypatch.chdir(tmp_path)
     with from_outside(cluster):
         wait_until("the node", lambda: "startup complete" in run("docker logs lone"))

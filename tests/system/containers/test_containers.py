@@ -1,4 +1,4 @@
-"""Runs scenarios.py, incidents.py and releases.py on a real Docker and a real Kubernetes, each in a sandbox. See README.md here."""
+"""Runs scenarios.py, incidents.py and releases.py on a real Docker and a real Kubernetes, in sandboxes. See README.md here."""
 import os
 import shutil
 import sys
