@@ -975,7 +975,8 @@ that this is not known.
 Whether a pod is ready, or a container healthy, is part of its node's health. It is asked with these runners, and with
 *--via* _kubectl_. Rolling restarts, recoveries and drills wait for it, except where all containers fail Docker's health
 check although their nodes serve. *monitor status*, *check*, *watch*, *serve* and *usage* also read the memory limit of
-each container or, if the context has settings for reaching the hosts, of each unit.
+each container or, if the context has settings for reaching the hosts, of each unit. Hosts are asked at most every ten
+minutes.
 
 Each of RabbitMQ's tools takes about 80 MiB of a container's memory limit, and so does a probe that runs one. Where there
 is no room for that, the kernel might kill the node. A command that only reads then starts no tool, and says so. A rolling

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <future>
+#include <map>
 
 namespace rmqha::health {
 namespace {
@@ -18,6 +19,12 @@ struct SupervisorAccess {
     config::Settings settings;
     std::optional<runner::Containers> containers;
     bool by_address = false; ///< a node's pod is the one that its address is forwarded to
+    /// What the hosts last said. A service must not try to log in there every few seconds, which could get it banned.
+    struct Units {
+        base::TimePoint valid_until{};
+        std::map<std::string, std::optional<HardMemoryLimit>> limits{}; ///< by node
+        std::vector<Gap> gaps{};
+    } units{};
 
     std::unique_ptr<runner::Runner> runner_for(Snapshot const& snapshot) const
     {
@@ -77,14 +84,38 @@ struct SupervisorAccess {
         }
     }
 
-    void operator()(Snapshot& snapshot, Supervisors which, base::TimePoint deadline, base::Stop const& stop) const
+    void operator()(Snapshot& snapshot, Supervisors which, base::TimePoint deadline, base::Stop const& stop)
     {
-        constexpr auto k_host_time = std::chrono::seconds(3); // the watermark is checked in any case
-        if (which == Supervisors::none || (!containers && which != Supervisors::all) ||
-            std::ranges::none_of(snapshot.nodes, &Node::up)) {
+        if (which == Supervisors::none || std::ranges::none_of(snapshot.nodes, &Node::up)) {
             return;
         }
-        deadline = containers ? deadline : std::min(deadline, std::chrono::steady_clock::now() + k_host_time);
+        if (containers) {
+            ask(snapshot, deadline, stop);
+        } else if (which == Supervisors::all) {
+            add_limits_of_units(snapshot, deadline, stop);
+        }
+    }
+
+    void add_limits_of_units(Snapshot& snapshot, base::TimePoint deadline, base::Stop const& stop)
+    {
+        constexpr auto k_host_time = std::chrono::seconds(3); // the watermark is checked in any case
+        if (auto const now = std::chrono::steady_clock::now(); now >= units.valid_until) {
+            Snapshot asked;
+            asked.nodes = snapshot.nodes;
+            ask(asked, std::min(deadline, now + k_host_time), stop);
+            units = {.valid_until = now + std::chrono::minutes(10), .gaps = asked.gaps};
+            for (auto const& node : asked.nodes) {
+                units.limits[node.label()] = node.hard_memory_limit;
+            }
+        }
+        for (auto& node : snapshot.nodes) {
+            node.hard_memory_limit = units.limits[node.label()];
+        }
+        snapshot.gaps.insert(snapshot.gaps.end(), units.gaps.begin(), units.gaps.end());
+    }
+
+    void ask(Snapshot& snapshot, base::TimePoint deadline, base::Stop const& stop) const
+    {
         auto const runner = runner_for(snapshot);
         auto set = std::async(std::launch::async, [&, first = name_of(snapshot.nodes.front())] {
             return runner->stateful_set(first, deadline, stop);
