@@ -1,4 +1,5 @@
 #include "recover/decision.hpp"
+#include "recover/pod_decision.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -283,6 +284,9 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
     }
     if (mnesia && first.empty()) {
         for (auto const& node : facts.nodes) {
+            if (auto const coming = wait_for_pod(facts, node)) { // its files cannot be read yet
+                return *coming;
+            }
             if (node.process == ProcessState::running && !node.life.awaits && !is_outside(facts, node)) { // its files tell little until it serves
                 auto const decision = step_for_node(facts, node.name, tried);
                 if (!std::holds_alternative<Stuck>(decision)) {

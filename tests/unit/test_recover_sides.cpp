@@ -128,6 +128,18 @@ TEST_CASE("pods that have ended since they were seen are waited for", "[recover]
     CHECK(std::holds_alternative<recover::Wait>(recover::next_step(facts, {.seen = {k_a}}, {})));
 }
 
+TEST_CASE("with Mnesia, a pod that is yet to be created is not taken for lost", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    for (auto const* const name : {k_a, k_b, k_c}) {
+        set_pod(facts, name, PodState::absent);
+        facts.node(name).no_database = name == std::string(k_a) ? "" : "there is no such pod";
+    }
+    set_pod(facts, k_a, PodState::starting); // since its process was looked for
+    facts.node(k_a).outlived_by = facts.node(k_a).members = {k_a, k_b, k_c};
+    CHECK(std::holds_alternative<recover::Wait>(recover::next_step(facts, {}, {})));
+}
+
 TEST_CASE("a pod whose boot fails for no known reason gets a second try", "[recover]")
 {
     auto facts = cluster_in_pods();
