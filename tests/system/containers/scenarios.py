@@ -172,7 +172,7 @@ def test_recover_by_new_volume(cluster):
                      lambda: cluster.get("pod", "rabbitmq-2")["status"]["containerStatuses"][0]["restartCount"])
     said = rmqha("failover recover rabbitmq-2 --yes", exits=1)
     expect("cannot read its data.*delete pvc data-rabbitmq-2", said)
-    for line in re.findall(r"^ *(?:\$ )?(kubectl .*)$", said, re.MULTILINE):
+    for line in re.findall(r"^  (kubectl .*)$", said, re.MULTILINE):  # the steps that it has taken are indented further
         run(line, timeout=300)
     rmqha("failover recover rabbitmq-2 --yes")
 
