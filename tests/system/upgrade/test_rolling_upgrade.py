@@ -54,7 +54,12 @@ def test_no_message_is_lost_from_3_13_to_4_2(program, cleanup):
 
 
 class NodePublisher(Background):
-    """Publishes to one queue through one node, whenever that is up. Nothing is sent twice."""
+    """Publishes to one queue through one node, whenever that is up. Nothing is sent twice.
+
+    It connects again when a confirm is overdue: RabbitMQ 4.2.5 may never confirm what a quorum queue gets while feature
+    flags are enabled, with or without extra_bcc.
+    """
+    CONFIRM_TIMEOUT = 30  # seconds
 
     def __init__(self, cluster, port, queue):
         super().__init__()
@@ -69,8 +74,14 @@ class NodePublisher(Background):
                 channel.confirm_delivery()
                 while not self.stopping.wait(0.05):
                     body = next(self.bodies)
+                    timer = connection._impl.ioloop.call_later(self.CONFIRM_TIMEOUT, self.give_up)
                     channel.basic_publish("", self.queue, body, pika.BasicProperties(delivery_mode=2), mandatory=True)
+                    connection._impl.ioloop.remove_timeout(timer)
                     self.confirmed.append(body)
+
+    def give_up(self):
+        print(f"{self.queue}: no confirm through port {self.port}")
+        raise AMQPError()
 
     def goes_on(self):
         count = len(self.confirmed)
