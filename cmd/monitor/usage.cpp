@@ -25,26 +25,6 @@ base::ExitCode show_usage(Context& context, UsageOptions const& options)
     return report.facts.gaps.empty() ? base::ExitCode::ok : base::ExitCode::partial;
 }
 
-void add_hard_limits(Context& context, usage::Facts& facts, base::TimePoint deadline)
-{
-    health::Snapshot snapshot;
-    for (auto const& node : facts.nodes) {
-        auto& asked = snapshot.nodes.emplace_back();
-        asked.name = node.name;
-        asked.state = node.running ? health::NodeState::running : health::NodeState::down;
-    }
-    health::supervisors_of(context)(snapshot, health::Supervisors::all, deadline, context.stop);
-    for (std::size_t i = 0; auto const& node : snapshot.nodes) {
-        facts.nodes[i++].hard_memory_limit =
-            node.hard_memory_limit ? std::optional(node.hard_memory_limit->bytes) : std::nullopt;
-    }
-    for (auto const& gap : snapshot.gaps) {
-        if (gap.fact == codes::Fact::hard_memory_limit && !gap.skipped) {
-            facts.gaps.push_back(gap.reason);
-        }
-    }
-}
-
 } // namespace
 
 UsageReport collect_usage(Context& context)
@@ -62,7 +42,7 @@ UsageReport collect_usage(Context& context)
     };
     UsageReport report{usage::collect(ask), health::reach_of(context)};
     report.facts.churn = report.facts.opened >= 1.0 ? usage::find_churn(ask, report.facts.connections) : std::nullopt;
-    add_hard_limits(context, report.facts, api.deadline());
+    health::add_hard_limits(context, report.facts, api.deadline());
     return report;
 }
 

@@ -84,9 +84,9 @@ std::string reported_count(base::Told<std::uint64_t> const& count)
 
 std::string node_section(UsageReport const& report, usage::Node const& node, output::Layout layout)
 {
-    bool const is_hard =
-        node.hard_memory_limit && (!node.memory_limit || *node.hard_memory_limit <= *node.memory_limit);
-    auto const memory_limit = is_hard ? base::Told<std::uint64_t>(*node.hard_memory_limit) : node.memory_limit;
+    bool const is_hard = node.has_lower_hard_limit;
+    auto const memory_limit =
+        is_hard && node.hard_memory_limit ? base::Told<std::uint64_t>(*node.hard_memory_limit) : node.memory_limit;
     auto text = usage_line(fmt::format("{}: memory {} of {}{}; disk {} free, alarm at {}; {} of {} descriptors",
                                        node.name, size_text(node.memory_used), size_text(memory_limit),
                                        is_hard ? ", at which it is killed" : "", size_text(node.disk_free),

@@ -4,6 +4,7 @@
 #include "health/gap_reasons.hpp"
 #include "runner/make.hpp"
 #include "session/session.hpp"
+#include "usage/facts.hpp"
 
 #include <fmt/format.h>
 
@@ -171,6 +172,30 @@ AskSupervisors supervisors_of(session::Session& session)
         return [](Snapshot&, Supervisors, base::TimePoint, base::Stop const&) {};
     }
     return access;
+}
+
+void add_hard_limits(session::Session& session, usage::Facts& facts, base::TimePoint deadline)
+{
+    Snapshot snapshot;
+    for (auto const& node : facts.nodes) {
+        auto& asked = snapshot.nodes.emplace_back();
+        asked.name = node.name;
+        asked.state = node.running ? NodeState::running : NodeState::down;
+        asked.memory_limit = node.memory_limit;
+    }
+    supervisors_of(session)(snapshot, Supervisors::all, deadline, session.stop);
+    for (auto node = facts.nodes.begin(); auto const& asked : snapshot.nodes) {
+        if (asked.hard_memory_limit) {
+            node->hard_memory_limit = asked.hard_memory_limit->bytes;
+            node->has_lower_hard_limit = asked.has_lower_hard_limit();
+        }
+        ++node;
+    }
+    for (auto const& gap : snapshot.gaps) {
+        if (gap.fact == codes::Fact::hard_memory_limit && !gap.skipped) {
+            facts.gaps.push_back(gap.reason);
+        }
+    }
 }
 
 std::optional<runner::Readiness> exclusion_of(std::string const& pod, runner::StatefulSet const& set)

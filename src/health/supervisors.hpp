@@ -10,6 +10,9 @@ struct StatefulSet;
 namespace rmqha::session {
 class Session;
 }
+namespace rmqha::usage {
+struct Facts;
+}
 
 /// What Kubernetes, Docker or systemd knows of the nodes that are up, and the nodes themselves do not.
 namespace rmqha::health {
@@ -21,6 +24,9 @@ using AskSupervisors = std::function<void(Snapshot&, Supervisors, base::TimePoin
 
 /// For the session's nodes. It asks nobody if the context does not say how to reach their hosts or pods.
 AskSupervisors supervisors_of(session::Session& session);
+
+/// Asks them for the memory limits alone.
+void add_hard_limits(session::Session& session, usage::Facts& facts, base::TimePoint deadline);
 
 /// Of a ready pod, if the Services for clients have all been narrowed to something else, as a recovery does. Pure.
 std::optional<runner::Readiness> exclusion_of(std::string const& pod, runner::StatefulSet const& set);

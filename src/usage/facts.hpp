@@ -25,6 +25,7 @@ struct Node {
     base::Told<std::uint64_t> fds_total{};
     std::map<std::string, std::uint64_t> memory{};    ///< bytes by the broker's categories; empty: not known
     std::optional<std::uint64_t> hard_memory_limit{}; ///< of its container or unit
+    bool has_lower_hard_limit = false;                ///< it is killed before it blocks publishers
 };
 
 /// A queue has no share in anything as long as the broker has not reported its figures.
