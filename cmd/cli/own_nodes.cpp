@@ -8,6 +8,7 @@
 #include "config/configuration.hpp"
 #include "orchestrator/obstacles.hpp"
 #include "runner/make.hpp"
+#include "tunnel/via.hpp"
 
 #include <fmt/format.h>
 
@@ -72,7 +73,7 @@ bool has_forwarded_pods(Context& context, runner::Runner const& runner)
         return false;
     }
     return std::ranges::all_of(context.settings().nodes, [&](config::Node const& node) {
-        return !node.name.empty() && runner.pod(node.name) == node.host.substr(0, node.host.find('.'));
+        return !node.name.empty() && runner.pod(node.name) == tunnel::pod_of(node.host);
     });
 }
 

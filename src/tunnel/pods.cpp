@@ -28,11 +28,6 @@ std::optional<std::string> forwarded_port(std::string const& /*socket*/, std::st
     return output.substr(begin + k_before.size(), end - begin - k_before.size());
 }
 
-std::string pod_of(base::Tunnel::Target const& target)
-{
-    return target.host.substr(0, target.host.find('.'));
-}
-
 /// One `kubectl port-forward` for each port of each pod: a forward ends when one of its ports is closed, as that for
 /// AMQP is on a drained node.
 class PodTunnel final : public base::Tunnel {
@@ -49,7 +44,7 @@ public:
             return {.local_port = static_cast<std::uint16_t>(*port)};
         }
         throw state.running
-            ? broken(m_label, fmt::format("the port-forward to {} did not open in time", pod_of(target)),
+            ? broken(m_label, fmt::format("the port-forward to {} did not open in time", pod_of(target.host)),
                      "Allow more time with --connection-timeout and --deadline. " + hint())
             : error_in(state.last_errors, target);
     }
@@ -97,7 +92,7 @@ private:
     {
         constexpr auto k_node = base::TunnelError::Cause::node_refused;
         auto const says = [&](std::string const& words) { return errors.find(words) != std::string::npos; };
-        auto const pod = pod_of(target);
+        auto const pod = pod_of(target.host);
         if (says(fmt::format(R"(pods "{}" not found)", pod))) {
             return {k_node, fmt::format("there is no pod {}", pod),
                     "If the cluster has changed, run `rmqha context import kubernetes` again."};
@@ -117,7 +112,8 @@ private:
     std::optional<base::TunnelError> ask_kubernetes(Target const& target, base::Stop const& stop) const
     {
         base::Command command{.argv = m_kubectl, .own_session = true};
-        command.argv.insert(command.argv.end(), {"get", "pod/" + pod_of(target), "--ignore-not-found", "-o", "name"});
+        command.argv.insert(command.argv.end(),
+                            {"get", "pod/" + pod_of(target.host), "--ignore-not-found", "-o", "name"});
         try {
             auto const finished = base::run(command, std::chrono::steady_clock::now() + k_probe_time, stop);
             return finished.status == 0 ? std::nullopt : std::optional(error_in(finished.errors, target));
@@ -129,7 +125,7 @@ private:
     Forwarder& forward_to(Target const& target)
     {
         auto words = m_kubectl;
-        words.insert(words.end(), {"port-forward", "--address", k_loopback, "pod/" + pod_of(target),
+        words.insert(words.end(), {"port-forward", "--address", k_loopback, "pod/" + pod_of(target.host),
                                    fmt::format(":{}", target.port)});
         std::lock_guard const lock(m_mutex);
         return m_forwards
@@ -147,6 +143,11 @@ private:
 };
 
 } // namespace
+
+std::string pod_of(std::string const& host)
+{
+    return host.substr(0, host.find('.'));
+}
 
 std::vector<std::string> kubectl_words(Via const& via)
 {

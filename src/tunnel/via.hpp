@@ -34,6 +34,9 @@ std::string label(Via const& via);
 /// "host:port", with brackets around IPv6; without the port if that is 0.
 std::string authority(std::string const& host, std::uint16_t port);
 
+/// The pod to which "kubectl" forwards the ports of this host. Pure.
+std::string pod_of(std::string const& host);
+
 /// Opens nothing yet. Its processes end with it, and with this process however that ends.
 std::shared_ptr<base::Tunnel> make_tunnel(Via const& via);
 
