@@ -75,12 +75,8 @@ Findings container_volume(Facts const& facts)
     Findings findings;
     for (auto const& [node, container] : facts.orchestrator.containers) {
         if (!container.lost_on_stop.empty()) {
-            findings.push_back({k_code,
-                                Severity::warning,
-                                {node},
-                                1,
-                                container.lost_on_stop,
-                                "deploy it so that its data survives a restart, on a persistent volume"});
+            findings.push_back(
+                {k_code, Severity::warning, {node}, 1, container.lost_on_stop, runner::k_persistent_volume_remedy});
         }
     }
     return unless_unknown(std::move(findings), k_code, facts);

@@ -27,6 +27,10 @@ struct Readiness {
 /// Whether all of these containers fail their health check. If their nodes serve, it is the check that is wrong. Pure.
 bool is_check_broken(std::vector<Readiness> const& containers);
 
+/// For a node whose data is deleted with its pod or container.
+inline constexpr auto* k_persistent_volume_remedy =
+    "deploy it so that its data survives a restart, on a persistent volume";
+
 /// What systemd, Docker or Kubernetes reports of a node's process.
 struct Supervision {
     std::string supervisor{}; ///< "systemd", "Docker" or "Kubernetes"

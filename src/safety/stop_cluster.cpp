@@ -211,7 +211,7 @@ void add_present_objections(StopFacts const& facts, StopQuestion const& question
                            .severity = Severity::critical,
                            .object = node.label(),
                            .reason = node.lost_on_stop,
-                           .remedy = "deploy it so that its data survives a restart, on a persistent volume",
+                           .remedy = runner::k_persistent_volume_remedy,
                            .lasting = true});
         }
         if (node.partitions && !node.partitions->empty()) {
