@@ -2,10 +2,10 @@
 #include "base/shell.hpp"
 #include "base/stop.hpp"
 #include "runner/command_stream.hpp"
+#include "runner/container_log.hpp"
 #include "runner/container_tool.hpp"
 #include "runner/make.hpp"
 #include "runner/probes.hpp"
-#include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
 #include "runner/tool_room.hpp"
 #include "runner/words.hpp"
@@ -14,9 +14,6 @@
 
 #include <deque>
 #include <functional>
-#include <map>
-#include <mutex>
-#include <set>
 
 namespace rmqha::runner {
 
@@ -65,27 +62,7 @@ public:
 
     std::string lack_of_memory(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
-        if (std::lock_guard const lock(m_mutex); m_unlimited.contains(node)) {
-            return {};
-        }
-        auto const now = inspect(node, deadline, stop);
-        if (now.process != ProcessState::running) {
-            return {};
-        }
-        if (!now.container->memory_limit) {
-            std::lock_guard const lock(m_mutex);
-            m_unlimited.insert(node);
-            return {};
-        }
-        // A probe's tool may be running just now, and must not count twice.
-        for (int looks = now.container->probes_run_tools ? 3 : 1;;) {
-            auto const printed = exec(node, {.argv = memory_use_command(), .input = {}, .deadline = deadline}, stop);
-            auto lack = lack_of_memory_in(*now.container, memory_use_in(printed.output));
-            if (lack.empty() || --looks == 0) {
-                return lack;
-            }
-            m_clock.sleep_until(m_clock.now() + k_between_inspections, stop);
-        }
+        return m_gauge.lack_of_memory(node, probe_of(node, deadline, stop), stop);
     }
 
     void set_consent(Consent const& consent) override { m_gate.set_consent(consent); }
@@ -186,7 +163,8 @@ public:
         places.data = now.data.empty() ? places.data : now.data;
         // The file of a container that does not run cannot be read, but its output says why its start has failed.
         if (places.log_is_output && now.process == ProcessState::running) {
-            if (auto file = log_file_of(node, now.supervision->run, deadline, stop); !file.empty()) {
+            if (auto file = m_log_files.find(node, now.supervision->run, probe_of(node, deadline, stop));
+                !file.empty()) {
                 places.log = std::move(file);
                 places.log_is_output = false;
             }
@@ -339,28 +317,17 @@ private:
         }
     }
 
-    /// Empty if the node logs to its output. Where a chart mounts its own /etc/rabbitmq, it does not.
-    std::string log_file_of(std::string const& node, std::string const& run, base::TimePoint deadline,
-                            base::Stop const& stop)
+    ContainerProbe probe_of(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const
     {
-        constexpr std::uint64_t k_since_banner = 50'000;
-        if (std::lock_guard const lock(m_mutex); m_log_files.contains({node, run})) {
-            return m_log_files.at({node, run});
-        }
-        try {
-            auto const file =
-                log_file_in(run_tool(m_tool->logs(node, k_since_banner, Log::current), node, deadline, stop));
-            if (!file) { // a node that waits for its peers has printed no banner yet
-                auto const usual = fmt::format("/var/log/rabbitmq/{}.log", node);
-                return exec(node, {.argv = {"test", "-s", usual}, .input = {}, .deadline = deadline}, stop).status == 0
-                           ? usual
-                           : "";
-            }
-            std::lock_guard const lock(m_mutex);
-            return m_log_files[{node, run}] = *file;
-        } catch (Error const&) { // reading the log will say why
-            return {};
-        }
+        return {.inspect = [&, deadline] { return inspect(node, deadline, stop); },
+                .exec =
+                    [&, deadline](Words argv) {
+                        return exec(node, {.argv = std::move(argv), .input = {}, .deadline = deadline}, stop);
+                    },
+                .output =
+                    [&, deadline](std::uint64_t most) {
+                        return run_tool(m_tool->logs(node, most, Log::current), node, deadline, stop);
+                    }};
     }
 
     void await(std::string const& node, char const* otherwise, base::TimePoint deadline, base::Stop const& stop,
@@ -421,9 +388,8 @@ private:
     std::unique_ptr<ContainerTool> const m_tool;
     base::SystemClock m_clock;
     ToolGate m_gate;
-    std::mutex m_mutex;
-    std::set<std::string> m_unlimited; ///< nodes whose containers have no memory limit
-    std::map<std::pair<std::string, std::string>, std::string> m_log_files; ///< by node and run
+    MemoryGauge m_gauge;
+    LogFileFinder m_log_files;
 };
 
 } // namespace

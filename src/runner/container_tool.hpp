@@ -27,6 +27,13 @@ struct Inspection {
     std::string offline_image{}; ///< for ContainerTool::offline(); empty: the node's home is on no volume
 };
 
+/// What can be asked of one container, by one deadline. Each call throws as the runner does.
+struct ContainerProbe {
+    std::function<Inspection()> inspect;
+    std::function<base::Finished(std::vector<std::string> argv)> exec;
+    std::function<std::string(std::uint64_t most)> output; ///< its last bytes
+};
+
 /// The command lines of docker or kubectl for a node that runs in a container or pod, and what their answers mean.
 /// Nodes are named as the cluster names them. No shell reads the words of these lines. All functions but
 /// stateful_set() are pure, and throw Error(data) when a node's container cannot have such a name.

@@ -7,6 +7,7 @@
 #include <sstream>
 
 namespace rmqha::runner {
+namespace {
 
 std::vector<std::string> memory_use_command()
 {
@@ -16,6 +17,8 @@ std::vector<std::string> memory_use_command()
             R"sh(cat "./$(sed -n s/^0:://p /proc/self/cgroup)/memory.stat" || )sh"
             "grep -hs ^VmRSS: /proc/[0-9]*/status"};
 }
+
+} // namespace
 
 std::optional<std::uint64_t> memory_use_in(std::string const& output)
 {
@@ -50,6 +53,30 @@ std::string lack_of_memory_in(Container const& container, std::optional<std::uin
                : fmt::format("its container uses {} of {}, and a tool takes {}{}", base::format_size(*used),
                              base::format_size(limit), base::format_size(k_tool),
                              container.probes_run_tools ? ", as does that of its probe" : "");
+}
+
+std::string MemoryGauge::lack_of_memory(std::string const& node, ContainerProbe const& probe, base::Stop const& stop)
+{
+    if (std::lock_guard const lock(m_mutex); m_unlimited.contains(node)) {
+        return {};
+    }
+    auto const now = probe.inspect();
+    if (now.process != ProcessState::running || !now.container) {
+        return {};
+    }
+    if (!now.container->memory_limit) {
+        std::lock_guard const lock(m_mutex);
+        m_unlimited.insert(node);
+        return {};
+    }
+    // A probe's tool may be running just now, and must not count twice.
+    for (int readings = now.container->probes_run_tools ? 3 : 1;;) {
+        auto lack = lack_of_memory_in(*now.container, memory_use_in(probe.exec(memory_use_command()).output));
+        if (lack.empty() || --readings == 0) {
+            return lack;
+        }
+        m_clock.sleep_until(m_clock.now() + std::chrono::seconds(1), stop);
+    }
 }
 
 void ToolGate::set_consent(Consent const& consent)

@@ -1,19 +1,31 @@
 #pragma once
 
-#include "runner/runner.hpp"
+#include "runner/container_tool.hpp"
 
 #include <map>
 #include <mutex>
+#include <set>
 
 // Whether a container has the memory for one of RabbitMQ's tools. Internal to src/runner.
 namespace rmqha::runner {
 
-/// To be run in the container.
-std::vector<std::string> memory_use_command();
-/// By the output of that: the bytes that the kernel cannot reclaim. Nothing if it does not show them. Pure.
+/// The bytes that the kernel cannot reclaim, by memory.stat or by the status of all processes. Nothing if the text does
+/// not show them. Pure.
 std::optional<std::uint64_t> memory_use_in(std::string const& output);
 /// See Runner::lack_of_memory(). The container has a limit. Pure.
 std::string lack_of_memory_in(Container const& container, std::optional<std::uint64_t> used);
+
+/// Thread-safe.
+class MemoryGauge {
+public:
+    /// See Runner::lack_of_memory().
+    std::string lack_of_memory(std::string const& node, ContainerProbe const& probe, base::Stop const& stop);
+
+private:
+    base::SystemClock m_clock;
+    std::mutex m_mutex;
+    std::set<std::string> m_unlimited; ///< nodes whose containers have no memory limit
+};
 
 /// What a tool passes where there is no room for it. Thread-safe.
 class ToolGate {
