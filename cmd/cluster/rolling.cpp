@@ -125,7 +125,7 @@ void refuse_upgrade_of_pods(runner::Runner const& runner, std::string const& nod
         throw Error(ExitCode::usage, "pods cannot be upgraded by a hook: Kubernetes restarts them with their old image",
                     fmt::format("Let Kubernetes replace the pods in turn:\n"
                                 "  rmqha cluster upgrade-check --to {0}\n"
-                                "Set an image of {0} in the Helm values, the manifest or the RabbitmqCluster. Then:\n"
+                                "Set an image of {0} in the Helm values, manifest or RabbitmqCluster. Then:\n"
                                 "  kubectl rollout status statefulset/NAME\n"
                                 "  rmqha cluster enable-flags",
                                 to));
