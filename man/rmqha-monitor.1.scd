@@ -184,7 +184,7 @@ become critical at the second level.
 	waiting, and no other consumer takes them. A consumer whose connection an alarm has blocked is reported at once.
 
 *CONSUMER-FAILING* (flow)
-	For 25 seconds or more, messages have been delivered and none acknowledged: the consumers reject them, give them back,
+	For 25 seconds or more, messages have been delivered and none acknowledged: the consumers reject them, requeue them,
 	or lose their connection. Messages that are fetched with basic.get do not count, because somebody may be looking at them.
 
 *QUEUE-FULL* (flow)

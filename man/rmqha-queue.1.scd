@@ -303,7 +303,7 @@ rabbitmqctl(8) for those.
 Drops all ready messages of queues; asks first. Unacknowledged messages stay. Streams cannot be purged.
 
 *--where* _CONDITION_
-	Drop only the messages that meet this condition; see *CONDITIONS*. The others are read and given back as by
+	Drop only the messages that meet this condition; see *CONDITIONS*. The others are read and requeued as by
 	*inspect*. Without *--yes*, the queue is read twice: first to count the selected messages for the question.
 
 *--literal*
@@ -749,7 +749,7 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 	begins with the totals and the decisions to take, and ends with the queues, grouped by verdict:
 
 	*ready*: can be migrated now.++
-*ready after a setting*: the brokers need a setting, or the vhost needs a policy; the plan shows which.++
+*needs a configuration change*: the brokers need a setting, or the vhost needs a policy; the plan shows which.++
 *not known*: the broker did not answer a question, or rmqha does not know an argument or a policy key.++
 *clients must change*: the programs concerned are listed by user, address and connection name.++
 *would behave differently*: for example, quorum queues have fewer priorities before RabbitMQ 4.3, and from then on
@@ -890,7 +890,7 @@ messages only that often.
 
 # SAFETY COPIES
 
-A quorum queue drops or dead-letters a message that is given back once more than its delivery limit allows (20 by
+A quorum queue drops or dead-letters a message that is requeued once more than its delivery limit allows (20 by
 default from RabbitMQ 4.0 on). How often a message has been delivered shows only when it is read. So before requeueing a
 message that is at its delivery limit, rmqha saves it to a dump file that only you can read, in
 _~/.local/state/rmqha/safety-copies_. If the limit is not known, it saves every message. All commands that may requeue do

@@ -419,7 +419,7 @@ override a refusal. These options do:
 :< *What it allows*
 |  *--accept* _KEY_
 :  queue delete, purge, move, copy, retry, inspect, dump, load, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup set, delete, plan, apply, restore; site plan, setup, status, switch, rejoin; cluster upgrade-check, rolling-upgrade; failover drill; bench stress
-:  Go ahead despite one objection. The refusal shows its key.
+:  Override one safety check. The refusal shows its key.
 |  *--allow-unknown*
 :  policy set, plan, apply; setup plan, apply, diff
 :  Use policy keys that rmqha does not know.

@@ -106,7 +106,7 @@ Option add_accept(Command command, Accepted& accepted)
         }
     });
     return command
-        .add_text("--accept", accepted.words, "KEY", "go ahead despite the objection with this key; repeat for more")
+        .add_text("--accept", accepted.words, "KEY", "override the safety check with this key; repeat for more")
         .delimiter(',')
         .suggest({topology::k_accept_keys.begin(), topology::k_accept_keys.end()});
 }

@@ -66,7 +66,7 @@ std::string change_line(policy::Change const& change)
         return fmt::format("delete {}\n", name);
     }
     if (change.kind == ChangeKind::make) {
-        return fmt::format("make   {}: pattern \"{}\", apply to {}, priority {}, {}\n", name,
+        return fmt::format("create {}: pattern \"{}\", apply to {}, priority {}, {}\n", name,
                            output::escaped(one.pattern), one.apply_to, priority_text(one.priority),
                            output::escaped(line_of(one.definition)));
     }

@@ -67,7 +67,8 @@ std::string messages_text(topology::Count const& count)
 std::string change_line(Change const& change, std::string const& usage, bool color)
 {
     constexpr std::array k_styles{output::Style::good, output::Style::warning, output::Style::bad, output::Style::bad};
-    auto const word = fmt::format("{:<6}", action_word(change.action));
+    auto const word =
+        fmt::format("{:<6}", change.action == setup::Action::make ? "create" : action_word(change.action));
     auto line = output::styled(word, k_styles.at(static_cast<std::size_t>(change.action)), color) + " " +
                 output::escaped(title_of(subject(change)));
     auto const fields = fields_text(change.fields);
@@ -102,7 +103,7 @@ std::string summary_of(Counts const& counts, std::array<char const*, 4> const& f
         }
     }
     if (obstacles > 0) {
-        parts.push_back(base::format_count(obstacles) + " not possible");
+        parts.push_back(base::format_count(obstacles) + " skipped");
     }
     if (failures > 0) {
         parts.push_back(base::format_count(failures) + " failed");
@@ -224,7 +225,7 @@ std::string setup_page(setup::SetupComparison const& compared, std::vector<topol
     if (auto const& differences = compared.consequences.differences; !differences.empty()) {
         page += differences_page(differences, objections, layout) + "\n";
     }
-    constexpr std::array k_formats{"to make", "to change", "to replace", "to delete"};
+    constexpr std::array k_formats{"to create", "to change", "to replace", "to delete"};
     return page + summary_of(counts, k_formats, compared.plan.obstacles.size());
 }
 
@@ -248,7 +249,7 @@ std::string setup_diff_page(setup::SetupComparison const& compared, std::string 
 std::string setup_done_page(setup::SetupComparison const& compared, std::vector<setup::Refusal> const& refusals,
                             output::Layout const& layout)
 {
-    constexpr std::array k_words{"made", "changed", "replaced", "deleted"};
+    constexpr std::array k_words{"created", "changed", "replaced", "deleted"};
     std::set<std::string> refused;
     std::ranges::transform(refusals, std::inserter(refused, refused.end()), &setup::Refusal::object);
     std::string page;

@@ -119,7 +119,7 @@ void tell(Context& context, PolicyComparison const& compared, std::string const&
         return;
     }
     for (auto const& change : compared.plan.changes) {
-        auto const* const done = change.kind == ChangeKind::make     ? "made"
+        auto const* const done = change.kind == ChangeKind::make     ? "created"
                                  : change.kind == ChangeKind::change ? "changed"
                                                                      : "deleted";
         console.answer_line(fmt::format("{}: {}", policy::title_of(policy::subject(change)), done));

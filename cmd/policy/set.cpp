@@ -102,7 +102,7 @@ void check_pattern(SetOptions const& options)
     auto const equals = pattern.find('=');
     if (equals != std::string::npos && policy::find_key(pattern.substr(0, equals)) != nullptr &&
         (options.is_patch() || (options.keys.empty() && options.definition.empty()))) {
-        throw Error(ExitCode::usage, fmt::format(R"("{}" stands where PATTERN belongs)", pattern),
+        throw Error(ExitCode::usage, fmt::format(R"(expected PATTERN, got "{}")", pattern),
                     fmt::format("To add this key to an existing policy: rmqha policy set {0} --add {1}\n"
                                 "To create the policy: rmqha policy set {0} PATTERN {1}",
                                 base::shell_word(options.name), base::shell_word(pattern)));
@@ -156,7 +156,8 @@ void tell(Context& context, policy::Change const& change, char const* outcome,
 {
     auto const& one = policy::subject(change);
     if (context.wants_table()) {
-        context.console.answer_line(fmt::format("{}: {}", policy::title_of(one), outcome));
+        context.console.answer_line(
+            fmt::format("{}: {}", policy::title_of(one), change.kind == ChangeKind::make ? "created" : outcome));
         return;
     }
     auto json = output::document({{"outcome", outcome}});

@@ -94,7 +94,7 @@ std::optional<std::vector<Difference>> differences(Context& context, DeclareOpti
 
 std::string table_of(std::vector<Difference> const& differences, int width)
 {
-    output::Table table({{"ARGUMENT"}, {.heading = "REQUESTED", .wraps = true}, {.heading = "THERE", .wraps = true}});
+    output::Table table({{"ARGUMENT"}, {.heading = "REQUESTED", .wraps = true}, {.heading = "CURRENT", .wraps = true}});
     for (auto const& one : differences) {
         table.add({one.what, one.asked.empty() ? "-" : one.asked, one.there.empty() ? "-" : one.there});
     }

@@ -36,7 +36,7 @@ output::Cell verdict_cell(Verdict verdict)
     case Verdict::ready:
         return {"ready", Style::good};
     case Verdict::configuration:
-        return {"ready after a setting", Style::warning};
+        return {"needs a configuration change", Style::warning};
     case Verdict::clients:
         return {"clients must change", Style::bad};
     case Verdict::meaning:

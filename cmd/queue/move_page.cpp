@@ -235,8 +235,8 @@ void warn_of_alterations(output::Console& console, MoveReport const& report)
         }
     };
     if (altered.routing_key > 0 && report.tally.done > 0) {
-        console.note(messages(std::min(altered.routing_key, report.tally.done)) +
-                     " got the name of the target queue as routing key");
+        console.note("routing key rewritten to the name of the target queue: " +
+                     messages(std::min(altered.routing_key, report.tally.done)));
     }
     warn(altered.cc, "lost the header CC");
     warn(altered.user_id, "lost the user-id of another user, which takes the tag impersonator to keep");

@@ -251,7 +251,8 @@ std::string verdict_text(Explanation const& explanation, output::Layout layout)
         : explanation.verdict == Explanation::Verdict::stopped
             ? std::pair(fmt::format("{} at the {}", explanation.partly ? "Partly stops" : "Stops", stage),
                         output::Style::bad)
-            : std::pair(stage.empty() ? "Not known" : fmt::format("May stop at the {}", stage), output::Style::warning);
+            : std::pair(stage.empty() ? "Not known" : fmt::format("Possible cause ({})", stage),
+                        output::Style::warning);
     auto text = wrapped(output::escaped(title + ": " + explanation.reason), layout.width, 2);
     if (text.starts_with(title)) {
         text.replace(0, title.size(), output::styled(title, style, layout.color));

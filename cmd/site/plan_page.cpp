@@ -101,7 +101,7 @@ std::string link_lines(site::Plan const& plan, output::Layout layout)
         auto const deletions = std::ranges::count_if(changes, &site::LinkChange::deletes);
         auto const queues = deleted_queues_text(changes);
         text +=
-            site_paragraph(fmt::format("{} ({}): {} to make, {} to delete{}", plan.site_name(slot),
+            site_paragraph(fmt::format("{} ({}): {} to create, {} to delete{}", plan.site_name(slot),
                                        fmt::join(plan.record.members.at(slot).uris, ", "),
                                        base::counted(changes.size() - static_cast<std::size_t>(deletions), "object"),
                                        deletions, queues.empty() ? "" : ", including " + queues),

@@ -175,7 +175,7 @@ ExitCode rejoin_site(Context& context, SiteSwitchOptions const& options)
 
 void add_site_switch(Command site)
 {
-    constexpr char const* k_accept_help = "go ahead despite the problem with this key; repeatable";
+    constexpr char const* k_accept_help = "override the safety check with this key; repeatable";
     auto options = std::make_shared<SiteSwitchOptions>();
     auto& wanted = options->wanted;
     auto const command = site.add_command("switch", "Make the standby the active site");

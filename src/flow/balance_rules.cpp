@@ -129,7 +129,7 @@ std::optional<Problem> failing_consumers(Queue const& queue, Evidence const& evi
                       : balance->dropped > 0 ? losses_text(*balance, queue)
                       : balance->dead_lettered > 0 ? dead_letters_text(*balance, queue)
                       : failed->redelivered > 0    ? "the same messages are delivered again"
-                                                   : "the consumers give them back";
+                                                   : "the consumers requeue them";
     return Problem{.code = k_consumer_failing,
                    .queue = queue.key,
                    .evidence = fmt::format("{} deliveries in {}, and no acknowledgement; {}",

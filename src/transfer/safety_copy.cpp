@@ -198,7 +198,7 @@ void SafetyCopy::require_secure()
 {
     if (m_error && !m_is_optional) {
         throw base::Error(base::ExitCode::unavailable,
-                          fmt::format("queue \"{}\" may drop messages that are given back, and no safety copy can be "
+                          fmt::format("queue \"{}\" may drop messages that are requeued, and no safety copy can be "
                                       "kept: {}",
                                       m_facts.queue.name, m_error->what()),
                           fmt::format("Make room there, or set XDG_STATE_HOME to another directory. To read the queue "
@@ -293,12 +293,12 @@ void SafetyCopy::report(std::optional<std::uint64_t> dropped, std::uint64_t retu
                             : fmt::format("{} To put them back, run `{}`.",
                                           m_error ? fmt::format("Only some may be saved: {}.", m_error->what())
                                           : dropped == returned ? "They are saved."
-                                                                : fmt::format("All {} that were given back are saved.",
+                                                                : fmt::format("All {} that were requeued are saved.",
                                                                               base::format_count(returned)),
                                           queue_command(m_session, *load, m_facts.vhost));
     if (!dropped) {
         return m_session.console.warn(fmt::format("the delivery limit of queue \"{}\" is not known, nor whether it has "
-                                                  "dropped messages that were given back. {}",
+                                                  "dropped messages that were requeued. {}",
                                                   name, copy));
     }
     bool const dead_letters = m_facts.behavior && m_facts.behavior->dead_letter_exchange;

@@ -64,7 +64,7 @@ TEST_CASE("a policy is made, left alone when it is the same, changed and deleted
     auto const set = std::vector<std::string>{"set", "limit", "^orders\\.", "max-length=10", "--priority", "3"};
     auto answer = policies.run(set);
     CHECK(answer.status == 0);
-    CHECK_THAT(answer.output, Catch::EndsWith(": made\n"));
+    CHECK_THAT(answer.output, Catch::EndsWith(": created\n"));
     CHECK_THAT(policies.run(set).output, Catch::EndsWith(": unchanged\n"));
     answer = policies.run({"set", "limit", "^orders\\.", "max-length=20", "overflow=reject-publish"});
     CHECK_THAT(answer.output, Catch::EndsWith(": changed\n"));

@@ -95,7 +95,8 @@ policies = [{ name = "length", pattern = "^inv", definition = { max-length = 10 
     auto answer = setups.run({"apply", file, "--set", "other=jobs"});
     INFO(answer.output << answer.errors);
     CHECK(answer.status == 0);
-    CHECK_THAT(answer.output, Catch::Contains("queue \"jobs\" in vhost \"shop\": made") && !Catch::Contains("s3cret"));
+    CHECK_THAT(answer.output,
+               Catch::Contains("queue \"jobs\" in vhost \"shop\": created") && !Catch::Contains("s3cret"));
     CHECK(setups.login("app", "s3cret") == 200);
     answer = setups.run({"plan", file, "--set", "other=jobs"});
     CHECK(answer.status == 0);

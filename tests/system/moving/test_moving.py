@@ -309,7 +309,7 @@ class TestMoving:
             for key in ("order.new", "other"):
                 scene.client.publish("amq.topic", key, b"x", {"app-id": "a"})
             said = scene.rmqha("queue move from to --verify", context=context)
-            assert "1 message got the name of the target queue" in said
+            assert "rewritten to the name of the target queue: 1 message" in said
             assert ", verified" in said
             scene.holds({"from": 0, "to": 2, "other": 0})
             assert [scene.first("to"), scene.first("to")] == [(key, {"app-id": b"\1a"}, b"x") for key in ("order.new", "to")]

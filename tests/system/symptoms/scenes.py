@@ -208,7 +208,7 @@ class AsksWhetherItExists(Worked):
 
 
 class LongJobs(Scene):
-    why = r"^May stop at the consumers"
+    why = r"^Possible cause \(consumers\)"
 
     def start(self):
         self.queue(messages=20)
