@@ -1098,7 +1098,9 @@ _~/.config/rmqha/config.toml_, _/etc/rmqha/config.toml_
 
 _~/.local/state/rmqha/_
 	Node state (quarantine, round-robin position), local clusters, and safety copies of messages (see
-	*rmqha-queue*(1)). Several processes can use it at the same time.
+	*rmqha-queue*(1)). Several processes can use it at the same time. If the home directory is read-only or another
+	user's, the state is kept in _/var/tmp/rmqha-UID_ (or in *TMPDIR*), which the system may clean up: there, give *--dir*
+	for backups, or set *XDG\_STATE\_HOME*.
 
 # EXIT STATUS
 

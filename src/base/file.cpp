@@ -110,6 +110,27 @@ fs::path xdg(char const* variable, char const* fallback)
     return fs::path(*home) / fallback / "rmqha";
 }
 
+/// Whether this user can write to the directory, or create it.
+bool is_usable(fs::path folder)
+{
+    while (::access(folder.c_str(), W_OK | X_OK) != 0) {
+        if (errno != ENOENT || !folder.has_relative_path()) {
+            return errno == ENOENT;
+        }
+        folder = folder.parent_path();
+    }
+    return true;
+}
+
+/// Creates it if need be. Others can write beside it, so it must be this user's, and closed to them.
+bool is_private_folder(fs::path const& folder)
+{
+    ::mkdir(folder.c_str(), S_IRWXU);
+    struct stat info {};
+    return ::lstat(folder.c_str(), &info) == 0 && S_ISDIR(info.st_mode) && info.st_uid == ::geteuid() &&
+           (info.st_mode & (S_IRWXG | S_IRWXO)) == 0 && is_usable(folder);
+}
+
 } // namespace
 
 void make_folders(fs::path const& folder)
@@ -271,7 +292,16 @@ fs::path config_home()
 
 fs::path state_home()
 {
-    return xdg("XDG_STATE_HOME", ".local/state");
+    auto usual = xdg("XDG_STATE_HOME", ".local/state");
+    if (environment("XDG_STATE_HOME") || is_usable(usual)) {
+        return usual;
+    }
+    for (auto const& place : {environment("TMPDIR").value_or("/var/tmp"), std::string("/tmp")}) {
+        if (auto folder = fs::path(place) / ("rmqha-" + std::to_string(::geteuid())); is_private_folder(folder)) {
+            return folder;
+        }
+    }
+    return usual;
 }
 
 std::optional<std::string> environment(char const* name)

@@ -147,7 +147,8 @@ std::optional<std::string> Configuration::text_of(fs::path const& path)
     try {
         return base::read_file(path);
     } catch (Error const& error) {
-        if (path == own_file()) {
+        std::error_code closed; // a daemon that has dropped root may still have root's HOME
+        if (path == own_file() && (m_inputs.places.required || fs::exists(path, closed))) {
             throw;
         }
         m_unread.emplace(error.code(), error.what(),

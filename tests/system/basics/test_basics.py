@@ -1,11 +1,14 @@
 """The main promise of each top-level command, on the RabbitMQ of this system. pika and the management API are the witnesses."""
 import json
 import os
+import re
+import shutil
+import tempfile
 
 import pytest
 
 from lab.cluster import Cluster
-from lab.program import run
+from lab.program import Program, run
 from lab.wait import wait_until
 from lab.witness import QUORUM
 
@@ -112,3 +115,19 @@ def test_a_node_dies_and_nothing_is_lost(cluster, vhost):
     assert set(vhost.rmqha("consume jobs --count", vhost.client.ready("jobs")).out.split()) == set(sent)
     cluster.rmqha("failover recover rabbit2 --yes")
     assert cluster.ctl("rabbitmq-diagnostics", "check_running", node=2).code == 0
+
+
+@pytest.mark.parametrize("mode", [0o555, 0o000], ids=["read-only", "closed"])
+def test_a_home_that_cannot_be_used(cluster, vhost, mode):
+    with tempfile.TemporaryDirectory() as work:
+        os.chmod(work, 0o777)
+        os.mkdir(f"{work}/home", mode)
+        nobody = {"user": 65534, "group": 65534, "extra_groups": []} if os.getuid() == 0 else {}
+        rmqha = Program(shutil.copy(cluster.program.command[0], work), cwd=work, **nobody, env={
+            "HOME": f"{work}/home", "TMPDIR": work, "RMQHA_NODE": cluster.address(), "RMQHA_VHOST": vhost.name,
+            "RMQHA_USER": cluster.user, "RMQHA_PASSWORD": cluster.password})
+        assert rmqha("queue declare jobs --type classic").err == ""
+        applied = rmqha("policy apply -", stdin='policies = [{name = "p", pattern = "^jobs", definition = {max-length = 5}}]')
+        assert cluster.api("GET", f"policies/{vhost.path}/p")
+        rmqha("policy apply", re.search(r"policy apply (\S+)", applied.err)[1], "--prune", "--yes")
+        assert cluster.api("GET", f"policies/{vhost.path}/p") is None
