@@ -797,6 +797,16 @@ and do not get the login of the current one: a note says so. To use that login, 
 A path that begins with _~/_ is in the home directory. Other relative paths start from the directory of the
 configuration file.
 
+## Read-only contexts
+
+With *read\_only = true* in a context, a command that would change its cluster, take or publish messages, or change its hosts
+exits with 77 before its first request, also with *--yes*. That includes *consume*, *queue inspect*, *queue dump* and
+*--end-to-end*, and a context that is named by *--to-context*, *--active* or *--standby*. Commands that only read or write
+files work, and so do dry runs, but these do not count the matches of *--where*. *site status* sends no probes.
+
+*RMQHA\_READ\_ONLY*=true does the same for every cluster; no option or variable lifts the key. It guards against mistakes
+only: nodes that are given with *--node* do not use the context. For a limit that holds, use a user with fewer rights.
+
 # NODES
 
 Write a node as _HOST[:PORT]_, followed by any of these settings, separated by commas. In the configuration

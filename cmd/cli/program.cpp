@@ -5,6 +5,7 @@
 #include "cmd/cli/help.hpp"
 #include "cmd/cli/misspelt_variables.hpp"
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/read_only.hpp"
 #include "cmd/cli/shared.hpp"
 #include "cmd/cli/stray_word.hpp"
 #include "cmd/cli/tree.hpp"
@@ -278,6 +279,8 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
         auto command = chosen(root, behaviours);
         warn_of_unused_options(root, *context, command.effect, overwritten);
         if (changes && command.action) {
+            command.checks.emplace(command.checks.begin(),
+                                   [&](Context& given) { refuse_changes_if_read_only(root, given, command.effect); });
             command.checks.emplace_back([&](Context& given) {
                 check_stray_words(given, {*chosen_commands(root).back(), behaviours});
             });

@@ -1,6 +1,7 @@
 #include "cmd/cli/rules.hpp"
 
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/read_only.hpp"
 #include "cmd/cli/unused_input.hpp"
 
 namespace rmqha::cmd {
@@ -56,11 +57,14 @@ void add_silence_option(Command command, RuleOptions& options)
     command.add_check([&options](Context& /*context*/) { health::parse_silences(options.silences); });
 }
 
-void refuse_end_to_end_in_dry_run(Context const& context, bool end_to_end)
+void require_test_messages_allowed(Context& context, bool end_to_end)
 {
     if (context.dry_run() && end_to_end) {
         throw base::Error(base::ExitCode::usage, "--dry-run: --end-to-end only works by sending messages",
                           "Run it without --dry-run (RMQHA_DRY_RUN) to send a test message through every node.");
+    }
+    if (end_to_end) {
+        require_writable_context(context, "--end-to-end");
     }
 }
 

@@ -37,7 +37,7 @@ void add_rule_options(Command command, RuleOptions& options);
 void add_silence_option(Command command, RuleOptions& options);
 
 /// Throws Error(usage) when a test message is asked for together with --dry-run.
-void refuse_end_to_end_in_dry_run(Context const& context, bool end_to_end);
+void require_test_messages_allowed(Context& context, bool end_to_end);
 
 /// The options over the context's thresholds over the defaults. Reads the baseline's file.
 health::Rules rules_of(config::Settings const& settings, RuleOptions const& options);

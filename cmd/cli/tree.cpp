@@ -273,6 +273,14 @@ std::string command_name(CLI::App& root)
     return chain.empty() ? "" : CLI::detail::find_and_replace(path_of(*chain.back()), ".", " ");
 }
 
+std::vector<std::string> given_values(CLI::App& root, std::string const& option)
+{
+    auto const* const found = option_of(chosen_commands(root).back(), option);
+    bool const is_off =
+        found == nullptr || found->count() == 0 || (found->get_items_expected_max() == 0 && !found->as<bool>());
+    return is_off ? std::vector<std::string>{} : found->results();
+}
+
 namespace {
 
 std::vector<CLI::Option*> set_options(CLI::App& root)

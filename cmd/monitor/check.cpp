@@ -331,7 +331,7 @@ ExitStatus check(Context& context, CheckOptions const& options)
         report.checks.push_back(health::chosen_checks({"logs"}).front());
     }
     warn_of_unused_thresholds(context, report.checks);
-    refuse_end_to_end_in_dry_run(context, health::codes_of(report.checks).contains("END-TO-END"));
+    require_test_messages_allowed(context, health::codes_of(report.checks).contains("END-TO-END"));
     report.time = context.clock.wall();
     report.runs_wanted = options.runs;
     Memory memory;

@@ -186,7 +186,7 @@ base::ExitCode serve_cluster(Context& context, ServeOptions options)
 {
     check(options);
     check_receivers(options.alerts, context.console);
-    refuse_end_to_end_in_dry_run(context, options.rules.end_to_end);
+    require_test_messages_allowed(context, options.rules.end_to_end);
     if (context.dry_run()) {
         withhold_alerts(options.alerts, context.console);
     }

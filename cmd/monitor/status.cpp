@@ -54,7 +54,7 @@ std::string text_of(Context& context, StatusOptions const& options, Status const
 
 Status status_of(Context& context, StatusOptions const& options)
 {
-    refuse_end_to_end_in_dry_run(context, options.rules.end_to_end);
+    require_test_messages_allowed(context, options.rules.end_to_end);
     if (options.no_queues && options.observe > base::milliseconds::zero()) {
         throw base::Error(base::ExitCode::usage, "--observe: there is nothing to observe with --no-queues");
     }

@@ -51,7 +51,9 @@ SiteReport check_sites(Context& context, SiteStatusOptions const& options)
     limits.accepted = options.accepted.keys();
     site::Pair pair(context, checked(context, options.names), "site status");
     pair.refresh();
-    auto status = site::get_status(pair, context.dry_run() ? std::nullopt : std::optional(options.probe_timeout));
+    bool const probes = !context.dry_run() && !pair.active().session().settings().read_only &&
+                        !pair.standby().session().settings().read_only;
+    auto status = site::get_status(pair, probes ? std::optional(options.probe_timeout) : std::nullopt);
     auto findings = site::findings_of(status, limits);
     return {std::move(status), std::move(findings)};
 }

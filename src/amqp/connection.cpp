@@ -15,6 +15,7 @@ public:
     Session session;
     std::uint64_t subscriptions = 0;
     Server server;
+    base::Credentials login; ///< without its secret
     bool alive = true;
 };
 
@@ -91,6 +92,7 @@ std::unique_ptr<Connection> Connection::open_once(Target const& target, OpenOpti
             transport = make_tcp_transport(std::move(fd));
         }
         impl = std::make_unique<Impl>(std::move(transport), stop);
+        impl->login.is_read_only = options.credentials.is_read_only;
         auto& established = impl->session.link().transport();
         impl->server.address =
             target.tunnel ? fmt::format("{} via {}", target.host, target.tunnel->label()) : peer_address(established.fd());
@@ -137,6 +139,9 @@ void Connection::heed(base::Stop const& stop)
 
 QueueState Connection::declare_queue(QueueSpec const& queue, base::TimePoint deadline)
 {
+    if (!queue.passive) {
+        m_impl->login.require_writable();
+    }
     WireTable arguments(queue.arguments);
     auto const& ok = m_impl->session.call<amqp_queue_declare_ok_t>(
         AMQP_QUEUE_DECLARE_METHOD,
@@ -159,6 +164,7 @@ void Connection::ask_for_queue(std::string const& name)
 
 std::uint32_t Connection::delete_queue(std::string const& name, base::TimePoint deadline)
 {
+    m_impl->login.require_writable();
     return m_impl->session
         .call<amqp_queue_delete_ok_t>(
             AMQP_QUEUE_DELETE_METHOD,
@@ -170,6 +176,9 @@ std::uint32_t Connection::delete_queue(std::string const& name, base::TimePoint 
 
 void Connection::declare_exchange(ExchangeSpec const& exchange, base::TimePoint deadline)
 {
+    if (!exchange.passive) {
+        m_impl->login.require_writable();
+    }
     WireTable arguments(exchange.arguments);
     m_impl->session.call<amqp_exchange_declare_ok_t>(
         AMQP_EXCHANGE_DECLARE_METHOD,
@@ -187,6 +196,7 @@ void Connection::declare_exchange(ExchangeSpec const& exchange, base::TimePoint 
 
 void Connection::delete_exchange(std::string const& name, base::TimePoint deadline)
 {
+    m_impl->login.require_writable();
     m_impl->session.call<amqp_exchange_delete_ok_t>(
         AMQP_EXCHANGE_DELETE_METHOD,
         amqp_exchange_delete_t{.ticket = 0, .exchange = short_text("exchange name", name), .if_unused = 0, .nowait = 0},
@@ -195,6 +205,7 @@ void Connection::delete_exchange(std::string const& name, base::TimePoint deadli
 
 void Connection::bind_queue(BindingSpec const& binding, base::TimePoint deadline)
 {
+    m_impl->login.require_writable();
     WireTable arguments(binding.arguments);
     m_impl->session.call<amqp_queue_bind_ok_t>(
         AMQP_QUEUE_BIND_METHOD,
@@ -209,6 +220,7 @@ void Connection::bind_queue(BindingSpec const& binding, base::TimePoint deadline
 
 void Connection::bind_exchange(BindingSpec const& binding, base::TimePoint deadline)
 {
+    m_impl->login.require_writable();
     WireTable arguments(binding.arguments);
     m_impl->session.call<amqp_exchange_bind_ok_t>(
         AMQP_EXCHANGE_BIND_METHOD,
@@ -223,6 +235,7 @@ void Connection::bind_exchange(BindingSpec const& binding, base::TimePoint deadl
 
 void Connection::unbind_queue(BindingSpec const& binding, base::TimePoint deadline)
 {
+    m_impl->login.require_writable();
     WireTable arguments(binding.arguments);
     m_impl->session.call<amqp_queue_unbind_ok_t>(
         AMQP_QUEUE_UNBIND_METHOD,
@@ -236,6 +249,7 @@ void Connection::unbind_queue(BindingSpec const& binding, base::TimePoint deadli
 
 void Connection::unbind_exchange(BindingSpec const& binding, base::TimePoint deadline)
 {
+    m_impl->login.require_writable();
     WireTable arguments(binding.arguments);
     m_impl->session.call<amqp_exchange_unbind_ok_t>(
         AMQP_EXCHANGE_UNBIND_METHOD,
@@ -250,6 +264,7 @@ void Connection::unbind_exchange(BindingSpec const& binding, base::TimePoint dea
 
 void Connection::get(std::string const& queue)
 {
+    m_impl->login.require_writable();
     m_impl->session.require_channel();
     m_impl->session.send(AMQP_BASIC_GET_METHOD,
                          amqp_basic_get_t{.ticket = 0, .queue = short_text("queue name", queue), .no_ack = 0});
@@ -270,6 +285,7 @@ void Connection::set_prefetch(std::uint16_t count, base::TimePoint deadline)
 
 std::string Connection::consume(std::string const& queue, ConsumeOptions const& options, base::TimePoint deadline)
 {
+    m_impl->login.require_writable();
     WireTable arguments(options.arguments);
     // A quorum queue takes back the messages of a channel in the order of its consumer tags. The broker's own tags are
     // random, and would shuffle what several subscriptions have held.
@@ -297,6 +313,7 @@ void Connection::cancel(std::string const& consumer_tag, base::TimePoint deadlin
 
 void Connection::publish(Publication const& message)
 {
+    m_impl->login.require_writable();
     m_impl->session.require_channel();
     auto& link = m_impl->session.link();
     auto const before = link.unsent();

@@ -24,6 +24,10 @@ struct Credentials {
     bool external = false;
     bool bearer = false;                    ///< the password is a token
     std::shared_ptr<SecretSource> source{}; ///< null: the password never changes
+    bool is_read_only = false;              ///< by its context: changes are refused before they are sent
+
+    /// Throws Error(denied) if it is read-only.
+    void require_writable() const;
 
     /// The password or token to send now.
     std::string secret() const { return source ? source->current() : password; }

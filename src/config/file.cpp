@@ -78,7 +78,8 @@ public:
                 read_command(*node.as_table(), std::string(key.str()), entry.commands);
             } else {
                 auto known = next_words("");
-                known.insert(known.end(), {"nodes", "thresholds", "silence", "baseline", "queues", "runner"});
+                known.insert(known.end(), {"nodes", "thresholds", "silence", "baseline", "queues", "runner",
+                                           "read_only", "only_vhost"});
                 std::ranges::transform(options(), std::back_inserter(known), &Option::name);
                 refuse_key(
                     node, key.str(),

@@ -90,6 +90,8 @@ std::vector<Option> const& threshold_options()
          "maximum age of the message at the head of a classic queue (default: not checked)", group, duration},
         {"silence", "CODE[:OBJECT]", "findings that monitor check, status and serve do not report", group, text, true},
         {"baseline", "FILE", "warnings that monitor check, status, watch, serve and audit count as known", group, text},
+        {"read_only", "", "refuse every command that would change the cluster, its messages or its hosts", group,
+         toggle},
     };
     return table;
 }

@@ -25,7 +25,7 @@ struct Option {
 std::vector<Option> const& options();
 
 /// What only a variable (RMQHA_THRESHOLDS_…) or the context's [thresholds] gives; named "thresholds.memory_usage_max".
-/// Also "silence" and "baseline".
+/// Also "silence", "baseline", "read_only" and "only_vhost".
 std::vector<Option> const& threshold_options();
 
 /// The option of either table; null when there is none.

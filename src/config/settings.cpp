@@ -288,6 +288,9 @@ Settings resolve(std::vector<Source> const& sources)
         settings.baseline = with_home(baseline->text());
     }
     for (auto const& source : sources) {
+        if (auto const said = source.values.find("read_only"); said != source.values.end()) { // no variable lifts it
+            settings.read_only |= Value{said->second, place(source, said->first), source.kind}.toggle();
+        }
         settings.thresholds.queues.insert(settings.thresholds.queues.end(), source.queues.begin(), source.queues.end());
     }
     read_runner(merged, read, settings.runner);

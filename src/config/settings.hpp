@@ -75,6 +75,8 @@ struct Settings {
     Thresholds thresholds;
     std::vector<std::string> silences{}; ///< see health::parse_silences()
     std::string baseline{};              ///< a path; empty: none
+    bool read_only = false;
+    std::vector<std::string> only_vhosts{}; ///< for commands that span vhosts; empty: all
     bool login_given = false; ///< some source named a user or a password: no SASL EXTERNAL by mere certificate
     RunnerSettings runner;
     std::vector<std::string> notes; ///< what was taken another way than written

@@ -70,10 +70,8 @@ Origin endpoint_origin(config::TokenSettings const& settings, base::Credentials 
             .least_interval = k_least_interval};
 }
 
-} // namespace
-
-base::Credentials obtain_credentials(config::Settings const& settings, config::CredentialSources const& sources,
-                                     base::TimePoint deadline, base::Stop const& stop)
+base::Credentials login_of(config::Settings const& settings, config::CredentialSources const& sources,
+                           base::TimePoint deadline, base::Stop const& stop)
 {
     auto const& token = settings.token;
     if (!token.file.empty() || !token.command.empty()) {
@@ -93,6 +91,16 @@ base::Credentials obtain_credentials(config::Settings const& settings, config::C
     origin.warn = sources.warn;
     auto const first = origin.fetch(deadline, stop);
     return with_token(first, std::move(origin));
+}
+
+} // namespace
+
+base::Credentials obtain_credentials(config::Settings const& settings, config::CredentialSources const& sources,
+                                     base::TimePoint deadline, base::Stop const& stop)
+{
+    auto credentials = login_of(settings, sources, deadline, stop);
+    credentials.is_read_only = settings.read_only;
+    return credentials;
 }
 
 } // namespace rmqha::login

@@ -205,6 +205,7 @@ http::Result Client::get(std::string const& path, base::TimePoint deadline)
 
 http::Result Client::write(Write const& wanted, base::TimePoint deadline)
 {
+    m_access.credentials.require_writable();
     refuse_lost_names(wanted.path);
     return perform([&](config::Node const& node) { return management::write(node, m_access, wanted); },
                    wanted.method == "PUT" || wanted.repeatable ? Repeat::in_time : Repeat::no, deadline);

@@ -3,10 +3,12 @@
 #include "base/clock.hpp"
 #include "base/told.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -17,6 +19,13 @@ namespace rmqha::management {
 struct Whoami {
     std::string name;
     std::vector<std::string> tags;
+
+    bool has_tag(std::string_view tag) const { return std::find(tags.begin(), tags.end(), tag) != tags.end(); }
+    bool is_administrator() const { return has_tag("administrator"); }
+    /// Policies and parameters, in the vhosts in which it has a permission.
+    bool is_policymaker() const { return has_tag("policymaker") || is_administrator(); }
+    /// Nodes, links, and the connections of other users.
+    bool may_monitor() const { return has_tag("monitoring") || is_administrator(); }
 };
 
 struct Listener {

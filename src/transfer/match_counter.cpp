@@ -45,6 +45,7 @@ MatchCounter::MatchCounter(session::Session& session, Options options)
 MatchCount MatchCounter::preview(std::string const& queue)
 {
     try {
+        m_session.credentials().require_writable();
         auto const harm = harm_of(Scan(m_session, {.queue = queue, .command = m_options.command, .preview = true}));
         return harm.empty() ? count(queue) : MatchCount{.why_unknown = harm};
     } catch (base::Error const& error) {

@@ -180,7 +180,7 @@ void run_page(Context& context, output::Screen& screen, Handover& handover, Watc
 ExitCode watch(Context& context, WatchOptions const& options)
 {
     check_interval(options.interval, k_shortest_interval);
-    refuse_end_to_end_in_dry_run(context, options.rules.end_to_end);
+    require_test_messages_allowed(context, options.rules.end_to_end);
     if (auto const why = output::Screen::why_none({})) {
         throw Error(ExitCode::usage, "monitor watch: " + *why,
                     "It needs a terminal. For scripts, use monitor status --format ndjson, or monitor record.");
