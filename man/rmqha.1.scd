@@ -804,7 +804,7 @@ exits with 77 before its first request, also with *--yes*. That includes *consum
 *--end-to-end*, and a context that is named by *--to-context*, *--active* or *--standby*. Commands that only read or write
 files work, and so do dry runs, but these do not count the matches of *--where*. *site status* sends no probes.
 
-*RMQHA\_READ\_ONLY*=true does the same for every cluster; no option or variable lifts the key. It guards against mistakes
+*RMQHA\_READ\_ONLY*=true does the same with any context or nodes; nothing lifts the key. It guards against mistakes
 only: nodes that are given with *--node* do not use the context. For a limit that holds, use a user with fewer rights.
 
 # NODES

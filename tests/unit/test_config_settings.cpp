@@ -156,15 +156,34 @@ TEST_CASE("every option of the table is honoured, and the stronger of two source
             CAPTURE(option.name);
             bool const tested =
                 std::any_of(rows().begin(), rows().end(), [&](Row const& row) { return row.name == option.name; });
-            std::set<std::string> const elsewhere{"runner.start", "runner.stop", "runner.container", "runner.pod",
-                                                  "runner.namespace", "runner.context", // Configuration
-                                                  "via", "token_file", "token_command", "token_endpoint", "token_scope",
-                                                  "token_audience", "token_cacert", // test_tunnel, test_login
-                                                  "silence"};                       // test_looking.py
+            std::set<std::string> const elsewhere{"runner.start",
+                                                  "runner.stop",
+                                                  "runner.container",
+                                                  "runner.pod",
+                                                  "runner.namespace",
+                                                  "runner.context", // Configuration
+                                                  "via",
+                                                  "token_file",
+                                                  "token_command",
+                                                  "token_endpoint",
+                                                  "token_scope",
+                                                  "token_audience",
+                                                  "token_cacert", // test_tunnel, test_login
+                                                  "silence",      // test_looking.py
+                                                  "read_only"};   // below
             bool const is_elsewhere = elsewhere.contains(option.name);
             CHECK((tested || is_elsewhere || option.name == "key")); // below: a key needs its certificate
         }
     }
+}
+
+TEST_CASE("no stronger source lifts read_only", "[config]")
+{
+    Values const on{{"read_only", {"true"}}};
+    Values const off{{"read_only", {"false"}}};
+    CHECK(resolve({variables(off), file(on)}).read_only);
+    CHECK(resolve({variables(on), file(off)}).read_only);
+    CHECK_FALSE(resolve({file(off)}).read_only);
 }
 
 TEST_CASE("a client key is used with its certificate and refused without", "[config]")
