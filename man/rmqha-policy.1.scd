@@ -300,7 +300,8 @@ another reason, *apply* stops at that policy; run the same command again to appl
 seconds, unless *--deadline* limits the total.
 
 *--prune*
-	@help. It asks first.
+	@help. It asks first. Operator policies stay, with a note, if the user is no administrator or the broker allows no
+	changes to them, as on Amazon MQ. One that the file would change is then skipped, and the exit code is 3.
 
 *--allow-unknown*
 	@help. It also accepts patterns that rmqha cannot parse.

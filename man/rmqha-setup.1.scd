@@ -145,7 +145,7 @@ _FILE_
 	file without _queues_ deletes no queue. In the vhosts listed under _vhosts_, all those kinds are pruned, so
 	_queues = []_ deletes all queues there. In any other vhost, a kind is pruned only if the files define an object of
 	that kind in that vhost. Vhost patterns do not count. Queues with _auto\_delete_ or _x-expires_ come and go with
-	their clients, and are never pruned.
+	their clients, and are never pruned. Neither are operator policies that the user cannot delete.
 
 *--prune-cluster*
 	@help. A vhost that is protected from deletion stays. The user who is logged in is never deleted, and

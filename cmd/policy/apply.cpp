@@ -45,9 +45,7 @@ ExitCode plan(Context& context, ApplyOptions const& options)
     session::Management api(context, policy::k_policy_time);
     auto const compared = compare_policies(context, api, options.file, state);
     show_comparison(context, compared);
-    return !compared.desired.missing_vhosts.empty() ? ExitCode::partial
-           : compared.plan.empty()                  ? ExitCode::ok
-                                                    : ExitCode::no;
+    return compared.is_partial() ? ExitCode::partial : compared.plan.empty() ? ExitCode::ok : ExitCode::no;
 }
 
 /// Where what was there before is kept.
@@ -144,10 +142,13 @@ ExitCode apply(Context& context, ApplyOptions const& options)
     auto const time = options.wait ? k_wait_time : policy::k_policy_time;
     session::Management api(context, time);
     auto const compared = compare_policies(context, api, options.file, state);
-    auto const done = compared.desired.missing_vhosts.empty() ? ExitCode::ok : ExitCode::partial;
+    auto const done = compared.is_partial() ? ExitCode::partial : ExitCode::ok;
     if (context.dry_run() || compared.plan.empty()) {
         show_comparison(context, compared);
         return compared.consequences.obstacles.empty() ? done : ExitCode::no;
+    }
+    if (auto const obstacle = compared.rights.obstacle(policy::PolicyKind::policy); !obstacle.empty()) {
+        throw Error(ExitCode::denied, obstacle, "Nothing was changed. `rmqha policy plan` shows what differs.");
     }
     if (!is_agreed(context, deletions_text(compared.plan), compared.consequences)) {
         context.console.note("nothing changed");

@@ -9,6 +9,7 @@
 #include "output/json.hpp"
 #include "policy/changing.hpp"
 #include "policy/export.hpp"
+#include "policy/rights.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -54,6 +55,33 @@ std::vector<std::string> vhosts_for(session::Management& api, std::vector<Policy
         }
     }
     return vhosts;
+}
+
+/// Without those of operator policies that the user cannot make, which go into `skipped`.
+std::vector<policy::Change> allowed_changes(Context& context, session::Management& api,
+                                            PolicyFileOptions const& options, PolicyComparison& compared)
+{
+    auto actual = compared.actual;
+    if (policy::changes_to(compared.desired, actual, true).empty()) {
+        return {};
+    }
+    auto const& rights = compared.rights = policy::get_rights(api);
+    if (auto const fixed = policy::set_aside_fixed(actual, compared.desired, rights); !fixed.empty() && options.prune) {
+        context.console.note(policy::fixed_policies_text(fixed, rights));
+    }
+    if (!options.prune) {
+        compared.not_in_file = policy::not_in_file(compared.desired, actual);
+    }
+    auto changes = policy::changes_to(compared.desired, actual, options.prune);
+    auto const obstacle = rights.obstacle(policy::PolicyKind::operator_policy);
+    compared.skipped = std::erase_if(changes, [&](policy::Change const& change) {
+        bool const is_skipped = !obstacle.empty() && subject(change).kind == policy::PolicyKind::operator_policy;
+        if (is_skipped) {
+            context.console.warn(fmt::format("skipping {}: {}", policy::title_of(subject(change)), obstacle));
+        }
+        return is_skipped;
+    });
+    return changes;
 }
 
 /// Whether --allow-unknown is all that the file wants.
@@ -104,10 +132,7 @@ PolicyComparison compare_policies(Context& context, session::Management& api, Po
         return !std::ranges::binary_search(made.desired.vhosts, one.vhost);
     };
     made.actual = policies_of(api, std::move(policies), made.desired.vhosts);
-    if (!options.prune) {
-        made.not_in_file = policy::not_in_file(made.desired, made.actual);
-    }
-    auto changes = policy::changes_to(made.desired, made.actual, options.prune);
+    auto changes = allowed_changes(context, api, options, made);
     std::set<std::string> vhosts;
     for (auto const& change : changes) {
         vhosts.insert(policy::subject(change).vhost);
@@ -126,7 +151,9 @@ PolicyComparison compare_policies(Context& context, session::Management& api, Po
         made.consequences = consequences_of(context, api, made.plan.changes, options.consent);
     }
     for (auto const& vhost : made.desired.missing_vhosts) {
-        context.console.warn(fmt::format("no such vhost \"{}\": skipping its policies", vhost));
+        bool const is_listed = api.get(management::path::k_whoami, management::read_whoami, "login").may_monitor();
+        context.console.warn(fmt::format(R"(no such vhost "{}"{}: skipping its policies)", vhost,
+                                         is_listed ? "" : ", or this user has no permission in it"));
     }
     if (made.desired.vhosts.empty()) {
         context.console.warn(fmt::format("{}: contains no vhost of this cluster", options.file));

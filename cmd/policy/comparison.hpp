@@ -5,6 +5,7 @@
 
 #include "policy/desired.hpp"
 #include "policy/plan.hpp"
+#include "policy/rights.hpp"
 #include "session/management.hpp"
 
 #include <string>
@@ -27,6 +28,11 @@ struct PolicyComparison {
     std::vector<policy::Policy> not_in_file;
     std::vector<policy::Policy> kept; ///< what the broker would take back, once the plan is carried out
     PolicyConsequences consequences{};
+    policy::Rights rights{}; ///< only asked for if something differs
+    std::size_t skipped = 0; ///< changes of operator policies that the user cannot make
+
+    /// Whether the plan leaves out a part of the file.
+    bool is_partial() const { return skipped > 0 || !desired.missing_vhosts.empty(); }
 };
 
 /// Throws Error(data) for a file that cannot be read.

@@ -134,6 +134,7 @@ Answer<Overview> read_overview(http::Result const& result)
                           text(body, "erlang_version")};
         auto const& node_tags = object_in(body, "node_tags");
         overview.zone = text(node_tags, member(node_tags, "zone") != nullptr ? "zone" : "az");
+        overview.has_fixed_operator_policies = truth(body, "is_op_policy_updating_enabled") == false;
         if (json const* listeners = member(body, "listeners"); listeners != nullptr && listeners->is_array()) {
             for (json const& item : *listeners) {
                 // RabbitMQ 3.8 has the default port for web plugins with TLS, and the right one in their options.

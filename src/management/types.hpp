@@ -42,6 +42,7 @@ struct Overview {
     std::vector<Listener> listeners;
     std::string erlang{}; ///< "27.3.4"
     std::string zone{};   ///< its node tag "zone", else "az" (RabbitMQ 4.0.4 and later); empty without
+    bool has_fixed_operator_policies = false; ///< the API refuses to change them
 };
 
 /// One entry of /api/nodes: what the asked node says of this one.

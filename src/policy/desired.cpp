@@ -81,7 +81,8 @@ public:
     {
         if (!m_missing.empty()) {
             throw Error(ExitCode::data, fmt::format("{}: vhost \"{}\" does not exist", m_missing.at(m_first), m_first),
-                        "Create the vhost first, or remove it from the file." + base::did_you_mean(m_first, m_there));
+                        "Create the vhost first, get a permission in it, or remove it from the file." +
+                            base::did_you_mean(m_first, m_there));
         }
     }
 

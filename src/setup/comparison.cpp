@@ -23,13 +23,20 @@ namespace {
 std::vector<policy::Change> policy_changes(SetupComparison& compared, ClusterState const& actual,
                                            PlanOptions const& options)
 {
-    auto const& there = actual.setup.policies.policies;
+    auto there = actual.setup.policies.policies;
     bool const prune = options.prune || options.prune_cluster;
     auto pruned = compared.desired.policies;
     pruned.vhosts = compared.desired.pruned_policies;
+    auto const rights = policy_rights(actual);
+    compared.fixed_policies = policy::set_aside_fixed(there, pruned, rights);
     auto changes = policy::changes_to(pruned, there, prune);
     auto const rules = options.version.empty() ? policy::Rules{} : policy::rules_of(options.version);
     std::erase_if(changes, [&](policy::Change const& change) {
+        if (auto const obstacle = rights.obstacle(policy::subject(change).kind); !obstacle.empty()) {
+            compared.plan.obstacles.push_back({policy::title_of(policy::subject(change)), obstacle,
+                                               "Make the file agree with the broker, or ask who runs the broker."});
+            return true;
+        }
         auto const reasons = change.kind == policy::ChangeKind::remove ? std::vector<std::string>{}
                                                                        : policy::refusals_of(change.after, rules);
         if (!reasons.empty()) {
@@ -195,6 +202,9 @@ SetupComparison compare_with_cluster(session::Session& session, session::Managem
         session.console.note(fmt::format("an earlier replacement left {} missing; the plan restores them from {}",
                                          base::counted(compared.resumed.size(), "object"),
                                          pending_file(actual).string()));
+    }
+    if (!compared.fixed_policies.empty() && (options.prune || options.prune_cluster)) {
+        session.console.note(policy::fixed_policies_text(compared.fixed_policies, policy_rights(actual)));
     }
     count_deletions(session, api, compared.plan);
     if (!compared.policies.empty()) {

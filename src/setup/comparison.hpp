@@ -14,6 +14,7 @@ struct SetupComparison {
     Plan plan{};             ///< with obstacles of policies too
     policy::Plan policies{}; ///< in the vhosts that the files cover
     std::size_t policies_not_in_files = 0;
+    std::vector<policy::Policy> fixed_policies{}; ///< not in the files, and never pruned: see policy::set_aside_fixed()
     Consequences consequences{};
     std::vector<Object> resumed{};            ///< what an earlier replacement left missing: see resume()
     std::set<std::string> inspected_vhosts{}; ///< whose clients were looked at: see add_clients()

@@ -12,6 +12,7 @@ namespace rmqha::setup {
 struct Abilities {
     std::set<std::string> plugins{}; ///< enabled on a node that runs; what these bring with them may be missing
     std::set<std::string> exchange_types{};
+    bool has_fixed_operator_policies = false;
 };
 
 /// Takes out of the plans what the broker refuses without a plugin, and names the plugin among the obstacles.

@@ -33,7 +33,7 @@ constexpr char const* k_exchanges =
 constexpr char const* k_queues = "/api/queues?columns=vhost,name,consumers";
 constexpr char const* k_connections = "/api/connections?columns=vhost,user";
 constexpr char const* k_plugins = "/api/nodes?columns=enabled_plugins";
-constexpr char const* k_exchange_types = "/api/overview?columns=exchange_types.name";
+constexpr char const* k_exchange_types = "/api/overview?columns=exchange_types.name,is_op_policy_updating_enabled";
 constexpr base::milliseconds k_patience = std::chrono::seconds(10);
 
 std::string list_path(std::string path, std::optional<std::string> const& vhost)
@@ -332,6 +332,11 @@ ClusterState get_exact_setup(session::Session& session, session::Management& api
     return state;
 }
 
+policy::Rights policy_rights(ClusterState const& state)
+{
+    return {.has_fixed_operator_policies = state.abilities.has_fixed_operator_policies};
+}
+
 /// A node reports its plugins some seconds after its start, and exchange types at once.
 Abilities get_abilities(session::Management& api)
 {
@@ -344,6 +349,7 @@ Abilities get_abilities(session::Management& api)
     auto const answer = api.get(k_exchange_types, k_patience);
     if (auto const* const response = std::get_if<http::Response>(&answer)) {
         auto const overview = base::parsed_json<json>(response->body);
+        abilities.has_fixed_operator_policies = management::truth(overview, "is_op_policy_updating_enabled") == false;
         if (auto const* const types = management::member(overview, "exchange_types"); types && types->is_array()) {
             for (json const& type : *types) {
                 abilities.exchange_types.insert(management::text(type, "name"));

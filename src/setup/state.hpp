@@ -1,5 +1,6 @@
 #pragma once
 
+#include "policy/rights.hpp"
 #include "session/management.hpp"
 #include "setup/plan.hpp"
 #include "setup/plugins.hpp"
@@ -52,6 +53,9 @@ void add_clients(session::Session& session, session::Management& api, ClusterSta
 
 /// get_setup() for a file: its bindings can be made again exactly, and a warning names those that cannot.
 ClusterState get_exact_setup(session::Session& session, session::Management& api);
+
+/// Of a state with its abilities. Pure.
+policy::Rights policy_rights(ClusterState const& state);
 
 /// What its nodes can take; what is not known is left out.
 Abilities get_abilities(session::Management& api);
