@@ -24,12 +24,24 @@ Definitions are a cluster's run-time configuration: vhosts with their limits, us
 queues, bindings, policies, and parameters such as shovels and federation upstreams. These commands compare a file,
 or one object on the command line, with the cluster and change only what differs, so a second run changes nothing.
 
-The user needs the tag _administrator_. The cluster's own name, ID and tags are left out of files. *list* and *set* know
+The cluster's own name, ID and tags are left out of files. *list* and *set* know
 the name and the tags as the global parameters _cluster\_name_ and _cluster\_tags_.
 
 Files also leave out the objects that belong to clients and plugins: exclusive and server-named queues, the queues of MQTT and STOMP
 subscribers, objects declared by federation links, and the bindings of all these. They are not exported, compared or
 pruned.
+
+# WITHOUT THE TAG ADMINISTRATOR
+
+Any user of the management API can work on the exchanges, queues and bindings of the vhosts in which it has a permission, and
+read their policies and limits. Changing policies, and reading or changing shovels and upstreams, needs the tag _policymaker_.
+Users, permissions, changes to vhosts, *--prune-cluster*, *backup* and *restore* need the tag _administrator_.
+
+What the user may not read is never pruned. *export* and *diff* leave it out, with a note; *plan* and *apply* do the rest, and
+exit with 3 if the files have any of it. *set* and *delete* exit with 77, also with *--if-exists*.
+
+A replacement is tried under a temporary name in the same vhost, and is refused if the user could not restore the bindings.
+RabbitMQ 4 deletes topic permissions with their exchange; only an administrator's run warns of that, and restores them.
 
 # COMMANDS
 
@@ -37,11 +49,9 @@ pruned.
 
 Lists the objects of one kind, in all vhosts or in that of *--vhost*. Passwords are hidden, and so are columns that
 have only usual values. It includes the queues and bindings of clients and plugins, but not the _amq.\*_ exchanges.
-Shovels, upstreams and links have a state if their management plugin is enabled. With _NAME_, it exits with 1 if
+Shovels, upstreams and links have a state if their management plugin is enabled, and the user has the tag _monitoring_.
+With _NAME_, it exits with 1 if
 nothing matches.
-
-A user who is not an administrator sees the vhosts with their limits, and the exchanges, queues and bindings of the vhosts
-in which it has any permission. With the tag _monitoring_, it also sees the state of shovels and federation links.
 
 _KIND_
 	_user_, _permission_, _topic-permission_, _vhost_, _limit_, _exchange_, _queue_, _binding_, _shovel_, _upstream_,
@@ -218,7 +228,7 @@ _FILE_
 	@help. It has the exchanges, queues and bindings; dashed arrows for dead letters and alternate exchanges; and bold ones
 	for shovels and federation. A dead end is red: an exchange that is missing or has no bindings, or a queue whose dead
 	letters reach no queue. The _amq.\*_ exchanges are drawn only where they are used. Any user of the management API can
-	draw a vhost, but only an administrator sees its shovels.
+	draw a vhost, but its shovels need the tag _policymaker_.
 
 ## diff
 

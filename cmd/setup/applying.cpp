@@ -8,6 +8,7 @@
 #include "policy/requests.hpp"
 #include "safety/gate.hpp"
 #include "setup/pending.hpp"
+#include "setup/tenant.hpp"
 
 #include <fmt/format.h>
 
@@ -46,7 +47,13 @@ std::string question_of(Context& context, setup::SetupComparison const& compared
 /// Notes how many objects the cluster has besides those of the files, and which option would delete them.
 void note_unlisted(Context& context, SetupRun const& run)
 {
-    auto const count = run.compared.plan.not_in_files.size() + run.compared.policies_not_in_files;
+    auto const count =
+        static_cast<std::size_t>(std::ranges::count_if(run.compared.plan.not_in_files,
+                                                       [&](auto const& id) {
+                                                           return !run.actual.tenant ||
+                                                                  (id.kind != setup::Kind::vhost && !id.vhost.empty());
+                                                       })) +
+        run.compared.policies_not_in_files;
     if (count == 0 || !context.wants_table()) {
         return;
     }
@@ -70,9 +77,11 @@ void note_unlisted(Context& context, SetupRun const& run)
 SetupRun begin_run(Context& context, session::Management& api, setup::PlanOptions options,
                    std::optional<setup::Scope> const& scope)
 {
-    options.user = api.get(management::path::k_whoami, management::read_whoami, "login").name;
+    auto const user = api.get(management::path::k_whoami, management::read_whoami, "login");
+    setup::require_tag(!options.prune_cluster || user.is_administrator(), "--prune-cluster", setup::Kind::vhost);
+    options.user = user.name;
     options.within_counts = !context.assumes_yes();
-    SetupRun run{.actual = setup::get_setup(api, scope, policy::checkpoint_of(context, api)),
+    SetupRun run{.actual = setup::get_visible_setup(api, user, scope, policy::checkpoint_of(context, api)),
                  .options = std::move(options)};
     run.actual.abilities = setup::get_abilities(api);
     return run;

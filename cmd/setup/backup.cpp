@@ -8,6 +8,7 @@
 #include "output/json.hpp"
 #include "setup/backups.hpp"
 #include "setup/export.hpp"
+#include "setup/tenant.hpp"
 #include "setup/translate.hpp"
 
 #include <fmt/format.h>
@@ -134,6 +135,7 @@ ExitCode restore(Context& context, RestoreOptions const& options)
 {
     session::Management api(context, setup::k_setup_time);
     auto run = begin_run(context, api, {});
+    setup::require_tag(!run.actual.tenant, "setup restore", setup::Kind::user);
     run.is_restore = true;
     auto const saved = read_backup(context, options, run.actual);
     setup::ClusterState restored{.setup = saved.setup, .version = run.actual.version};

@@ -16,6 +16,7 @@
 #include "output/text.hpp"
 #include "session/management.hpp"
 #include "setup/selector.hpp"
+#include "setup/tenant.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -40,6 +41,17 @@ struct ObjectOptions {
         return {named, context.settings().vhost, name, setup::parse_assignments(named, assignments)};
     }
 };
+
+/// Throws Error(denied) unless the user may change the selected object. What it cannot see is not known to be absent.
+void require_rights(setup::Selector const& selector, setup::ClusterState const& state)
+{
+    auto const kind = selector.kind.kind;
+    setup::require_tag(!state.tenant || may_change(*state.tenant, kind),
+                       fmt::format("changing a {}", selector.kind.word), kind);
+    if (!setup::form_of(kind).vhost.empty()) {
+        setup::require_visible({selector.vhost.value()}, state.setup);
+    }
+}
 
 base::ExitCode apply_objects(Context& context, session::Management& api, SetupRun run, setup::Setup const& objects,
                              Accepted const& accepted)
@@ -96,6 +108,7 @@ base::ExitCode set_object(Context& context, ObjectOptions const& options)
     setup::assigned(selector, {});
     session::Management api(context, setup::k_setup_time);
     auto run = begin_run(context, api, options.planning, setup::scope_of(selector));
+    require_rights(selector, run.actual);
     if (selector.kind.is_limits) {
         setup::select_one({.kind = selector.kind, .name = selector.name}, run.actual.setup);
     }
@@ -125,6 +138,7 @@ base::ExitCode delete_limits(Context& context, ObjectOptions options)
     auto selector = options.selector(context);
     session::Management api(context, setup::k_setup_time);
     auto run = begin_run(context, api, {}, setup::scope_of(selector));
+    require_rights(selector, run.actual);
     auto with_values = selector;
     std::erase_if(with_values.assignments, [](auto const& one) { return one.text.empty(); });
     auto const limits = setup::shown_entry(setup::select_one(with_values, run.actual.setup)).at("limits");
@@ -155,6 +169,7 @@ base::ExitCode delete_object(Context& context, ObjectOptions const& options)
     // A vhost takes its queues along, and the links of others may lead there.
     auto run = begin_run(context, api, {},
                          selector.kind.kind == setup::Kind::vhost ? std::nullopt : setup::scope_of(selector));
+    require_rights(selector, run.actual);
     run.options.removed = setup::select_one(selector, run.actual.setup).id;
     if (auto const field =
             std::ranges::find(selector.assignments, false, [](auto const& one) { return one.member->identifies; });

@@ -8,6 +8,7 @@
 
 #include "policy/requests.hpp"
 #include "session/other_cluster.hpp"
+#include "setup/tenant.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -45,7 +46,13 @@ setup::DiffSide read_side(Context& context, DiffOptions const& options, std::str
     }
     session::OtherCluster cluster(context, name);
     session::Management api(context, cluster.settings(), cluster.credentials(), context.deadline(setup::k_setup_time));
-    return setup::get_setup(api, policy::checkpoint_of(context, api)).setup;
+    auto const user = api.get(management::path::k_whoami, management::read_whoami, "login");
+    auto state = setup::get_visible_setup(api, user, std::nullopt, policy::checkpoint_of(context, api));
+    if (state.tenant) {
+        notes.push_back(fmt::format("not compared, because the user of {} may not read them: {}", name,
+                                    setup::hidden_text(state.setup)));
+    }
+    return std::move(state.setup);
 }
 
 ExitCode diff(Context& context, DiffOptions const& options)

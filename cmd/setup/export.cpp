@@ -14,6 +14,7 @@
 #include "setup/graph.hpp"
 #include "setup/pruning.hpp"
 #include "setup/state.hpp"
+#include "setup/tenant.hpp"
 #include "topology/collect.hpp"
 
 #include <fmt/format.h>
@@ -60,11 +61,19 @@ std::string graph_text(Context& context, ExportOptions const& options)
 setup::Exported exported_definitions(Context& context, ExportOptions const& options)
 {
     session::Management api(context, setup::k_setup_time);
-    auto state = setup::get_exact_setup(context, api);
-    if (std::set const vhosts(options.vhosts.begin(), options.vhosts.end()); !vhosts.empty()) {
-        setup::require_vhosts(vhosts, vhosts_of(state.setup));
-        setup::keep_vhosts(state.setup, vhosts);
+    auto const user = api.get(management::path::k_whoami, management::read_whoami, "login");
+    auto state = setup::get_visible_setup(api, user, std::nullopt, policy::checkpoint_of(context, api));
+    auto const visible = vhosts_of(state.setup);
+    std::set const vhosts(options.vhosts.begin(), options.vhosts.end());
+    setup::require_visible(vhosts, state.setup);
+    setup::require_vhosts(vhosts, visible);
+    if (!vhosts.empty() || state.tenant) {
+        setup::keep_vhosts(state.setup, vhosts.empty() ? visible : vhosts);
     }
+    if (state.tenant) {
+        context.console.note("leaving out what this user may not read: " + setup::hidden_text(state.setup));
+    }
+    state = setup::with_exact_bindings(context, api, std::move(state));
     auto const temporary = setup::temporary_objects(state.setup, {});
     std::erase_if(state.setup.objects, [&](setup::Object const& one) { return temporary.contains(one.id); });
     if (auto const queues = std::ranges::count(temporary, setup::Kind::queue, &setup::Identity::kind); queues > 0) {

@@ -12,9 +12,11 @@
 #include "output/console.hpp"
 #include "output/json.hpp"
 #include "policy/requests.hpp"
+#include "queues/choice.hpp"
 #include "session/management.hpp"
 #include "setup/selector.hpp"
 #include "setup/state.hpp"
+#include "setup/tenant.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -139,33 +141,52 @@ std::vector<Entry> link_entries(session::Management& api, setup::Selector const&
     return entries;
 }
 
+/// With the tag monitoring, a user is told the names of all vhosts.
+void add_hidden_vhosts(Context& context, session::Management& api, setup::Selector const& selector,
+                       setup::Desired& state)
+{
+    auto const visible = vhosts_of(state);
+    std::vector<std::string> hidden;
+    for (auto const& vhost : api.get(management::path::k_vhosts, management::read_vhosts, "vhosts")) {
+        if (!visible.contains(vhost.name)) {
+            hidden.push_back(vhost.name);
+            state.objects.push_back(
+                {.id = {.kind = setup::Kind::vhost, .vhost = vhost.name}, .fields = {{"limits", "{}"}}});
+        }
+    }
+    std::ranges::sort(state.objects, {}, &setup::Object::id);
+    if (!hidden.empty()) {
+        context.console.warn(fmt::format("omitted, because this user has no permission there: the {}s of {}",
+                                         selector.kind.kind == setup::Kind::vhost ? "setting" : selector.kind.word,
+                                         fmt::join(hidden, ", ")));
+    }
+}
+
 std::vector<Entry> object_entries(Context& context, session::Management& api, setup::Selector const& selector)
 {
-    auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
-    bool const is_administrator = std::ranges::count(tags, "administrator") > 0;
-    bool const states_only = !is_administrator && !selector.kind.component.empty() && selector.assignments.empty();
-    auto const kind = states_only ? setup::Kind::vhost : selector.kind.kind;
-    bool const reads_all = is_administrator || !setup::is_visible_to_all(kind);
-    auto state = reads_all ? setup::get_setup(api) : setup::get_visible_setup(api, kind);
+    auto const user = api.get(management::path::k_whoami, management::read_whoami, "user");
+    auto const kind = selector.kind.kind;
+    bool const states_only = !user.is_policymaker() && user.may_monitor() && !selector.kind.component.empty() &&
+                             selector.assignments.empty();
+    if (states_only) {
+        if (selector.vhost) {
+            queues::require_vhost(context, *selector.vhost);
+        }
+        context.console.note("the settings require the tag policymaker; these are the states of the links");
+        return link_entries(api, selector);
+    }
+    setup::require_tag(may_read(user, kind), fmt::format("listing {}s", selector.kind.word), kind);
+    auto state = setup::get_visible_setup(api, user, std::nullopt, [] {});
     auto const vhosts = vhosts_of(state.setup);
     auto const chosen = selector.vhost ? std::set{*selector.vhost} : vhosts;
-    setup::require_vhosts(chosen, vhosts);
-    if (!reads_all) {
-        auto const hidden = policy::hidden_vhosts(api, {chosen.begin(), chosen.end()}, {});
-        if (!hidden.empty() && hidden.size() == chosen.size() && selector.kind.kind != setup::Kind::vhost) {
-            base::fail(base::ExitCode::denied, "this user has no permission in vhost {}", fmt::join(hidden, ", "));
-        }
-        if (!hidden.empty()) {
-            context.console.warn(fmt::format("omitted, because this user has no permission there: the {}s of {}",
-                                             selector.kind.kind == setup::Kind::vhost ? "limit" : selector.kind.word,
-                                             fmt::join(hidden, ", ")));
-        }
-    } else if (selector.kind.kind == setup::Kind::queue || selector.kind.kind == setup::Kind::binding) {
-        setup::add_clients(context, api, state, chosen);
+    if (selector.vhost && kind != setup::Kind::global_parameter) {
+        setup::require_visible(chosen, state.setup);
+        setup::require_vhosts(chosen, vhosts);
+    } else if (state.tenant && user.may_monitor()) {
+        add_hidden_vhosts(context, api, selector, state.setup);
     }
-    if (states_only) {
-        context.console.note("only an administrator sees the settings; these are the states of the links");
-        return link_entries(api, selector);
+    if (kind == setup::Kind::queue || kind == setup::Kind::binding) {
+        setup::add_clients(context, api, state, chosen);
     }
     std::vector<Entry> entries;
     for (auto const* const objects : {&state.setup.objects, &state.setup.unmanaged}) {

@@ -139,6 +139,14 @@ Desired expanded(DesiredState const& state, std::vector<std::string> const& vhos
             .missing_vhosts = named.missing()};
 }
 
+void keep_vhosts(Desired& desired, std::set<std::string> const& vhosts)
+{
+    auto const is_other = [&](std::string const& vhost) { return !vhosts.contains(vhost); };
+    std::erase_if(desired.policies, [&](Policy const& one) { return is_other(one.vhost); });
+    std::erase_if(desired.vhosts, is_other);
+    std::erase_if(desired.missing_vhosts, is_other);
+}
+
 std::vector<Policy> not_in_file(Desired const& desired, std::vector<Policy> const& actual)
 {
     std::set<Identity> wanted;

@@ -5,6 +5,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -55,6 +56,9 @@ bool is_within(DesiredState const& state, std::vector<std::string> const& vhosts
 /// The policies for a cluster with these vhosts. Of two entries for one name the one that names its vhost counts, not
 /// the one that comes by a pattern. Throws Error(data): two entries alike, or none of its vhosts exists.
 Desired expanded(DesiredState const& state, std::vector<std::string> const& vhosts);
+
+/// Removes all that is about other vhosts.
+void keep_vhosts(Desired& desired, std::set<std::string> const& vhosts);
 
 /// The changes that bring a cluster with the policies `actual` there. What is not in the file stays, unless `prune`
 /// and its vhost is one the file speaks for.

@@ -5,6 +5,7 @@
 #include "setup/ownership.hpp"
 #include "setup/pending.hpp"
 #include "setup/rights.hpp"
+#include "setup/tenant.hpp"
 #include "setup/trial.hpp"
 
 #include <fmt/format.h>
@@ -115,14 +116,17 @@ std::vector<Refusal> carry_out(session::Session& session, session::Management& a
                                ClusterState state, PlanOptions options)
 {
     options.version = state.version;
-    auto spared = try_replacements(session, api, compared.plan, state.version);
+    options.is_tenant = state.tenant.has_value();
+    auto spared = try_replacements(session, api, compared.plan, state);
     for (auto& [id, reason] : spared) {
         reason.insert(0, "not replaced, because the new declaration fails: ");
     }
     auto const refresh = [&] {
         api.allow(session, k_setup_time);
         auto abilities = std::move(state.abilities);
-        state = get_setup(api, state.scope, policy::checkpoint_of(session, api));
+        auto const checkpoint = policy::checkpoint_of(session, api);
+        state = state.tenant ? get_tenant_setup(api, *state.tenant, state.scope, checkpoint)
+                             : get_setup(api, state.scope, checkpoint);
         state.abilities = std::move(abilities);
         add_clients(session, api, state, compared.inspected_vhosts);
     };
@@ -132,6 +136,11 @@ std::vector<Refusal> carry_out(session::Session& session, session::Management& a
         auto changes = plan;
         drop_spared(changes, spared);
         plan.lost = lost_with(changes.changes, compared.desired, state.setup);
+        if (state.tenant) {
+            spared.merge(try_restoring(session, api, plan, state));
+            drop_spared(changes, spared);
+            plan.lost = lost_with(changes.changes, compared.desired, state.setup);
+        }
     }
     SetupComparison next{.plan = plan, .policies = {.changes = compared.policies.changes, .queues = {}, .gaps = {}}};
     drop_spared(next.plan, spared);

@@ -7,6 +7,7 @@
 #include "setup/counts.hpp"
 #include "setup/password.hpp"
 #include "setup/pending.hpp"
+#include "setup/tenant.hpp"
 #include "setup/topologies.hpp"
 #include "topology/losses.hpp"
 #include "topology/policy_change.hpp"
@@ -20,13 +21,13 @@ namespace rmqha::setup {
 namespace {
 
 /// The changes of policies, without those that the broker would refuse.
-std::vector<policy::Change> policy_changes(SetupComparison& compared, ClusterState const& actual,
-                                           PlanOptions const& options)
+std::vector<policy::Change> policy_changes(SetupComparison& compared, Desired const& desired,
+                                           ClusterState const& actual, PlanOptions const& options)
 {
     auto there = actual.setup.policies.policies;
     bool const prune = options.prune || options.prune_cluster;
-    auto pruned = compared.desired.policies;
-    pruned.vhosts = compared.desired.pruned_policies;
+    auto pruned = desired.policies;
+    pruned.vhosts = desired.pruned_policies;
     auto const rights = policy_rights(actual);
     compared.fixed_policies = policy::set_aside_fixed(there, pruned, rights);
     auto changes = policy::changes_to(pruned, there, prune);
@@ -49,7 +50,7 @@ std::vector<policy::Change> policy_changes(SetupComparison& compared, ClusterSta
     if (!prune) {
         compared.policies_not_in_files = policy::not_in_file(pruned, there).size();
     }
-    for (auto const& vhost : compared.desired.policies.missing_vhosts) {
+    for (auto const& vhost : desired.policies.missing_vhosts) {
         compared.plan.obstacles.push_back({fmt::format("policies of vhost \"{}\"", vhost), "no such vhost",
                                            "Add the vhost to the file, or correct its name."});
     }
@@ -153,6 +154,12 @@ std::set<std::string> federated_vhosts(ClusterState const& actual)
             vhosts.insert(object.id.vhost);
         }
     }
+    for (auto const& one : actual.setup.policies.policies) {
+        if (actual.setup.hidden_kinds.contains(Kind::parameter) &&
+            (one.definition.contains("federation-upstream") || one.definition.contains("federation-upstream-set"))) {
+            vhosts.insert(one.vhost);
+        }
+    }
     return vhosts;
 }
 
@@ -161,9 +168,16 @@ SetupComparison compare_setups(Desired wanted, ClusterState const& actual, PlanO
     SetupComparison compared{.desired = std::move(wanted)};
     options.version = actual.version;
     settle_passwords(compared.desired.objects, actual.setup.objects);
-    compared.plan = plan_of(compared.desired, actual.setup, options);
-    if (compared.desired.has_policies) {
-        compared.policies.changes = policy_changes(compared, actual, options);
+    auto visible = actual.tenant ? compared.desired : Desired{};
+    auto const hidden = leave_out_hidden(visible, actual);
+    auto const& desired = actual.tenant ? visible : compared.desired;
+    compared.plan = plan_of(desired, actual.setup, options);
+    if (actual.tenant) {
+        compared.plan.obstacles.insert(compared.plan.obstacles.begin(), hidden.begin(), hidden.end());
+        refuse_without_rights(compared.plan, *actual.tenant);
+    }
+    if (desired.has_policies) {
+        compared.policies.changes = policy_changes(compared, desired, actual, options);
     }
     refuse_without_plugins(compared.plan, compared.policies.changes, actual.abilities);
     return compared;
@@ -171,7 +185,13 @@ SetupComparison compare_setups(Desired wanted, ClusterState const& actual, PlanO
 
 Desired desired_of(session::Session& session, Setup const& files, ClusterState const& actual, Listing listing)
 {
-    auto desired = expanded(files, vhosts_of(actual.setup));
+    auto vhosts = vhosts_of(actual.setup);
+    for (auto const& wanted : files.policies) {
+        if (actual.tenant && !wanted.vhosts) { // it may be hidden, which the plan says
+            vhosts.insert(wanted.policy.vhost);
+        }
+    }
+    auto desired = expanded(files, vhosts);
     session.stop.throw_if_requested();
     set_aside_unmanaged(desired, listing);
     keep_subscriptions(desired);

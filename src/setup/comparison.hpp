@@ -22,7 +22,7 @@ struct SetupComparison {
     bool empty() const { return plan.changes.empty() && plan.lost.empty() && policies.empty(); }
 };
 
-/// Those that have a federation upstream.
+/// Those that have a federation upstream; where upstreams are hidden, those with a policy that names one.
 std::set<std::string> federated_vhosts(ClusterState const& actual);
 
 /// What makes `actual` as it is wanted, as far as its version can; one without a version takes everything.

@@ -4,6 +4,7 @@
 #include "setup/ownership.hpp"
 #include "setup/password.hpp"
 #include "setup/secrets.hpp"
+#include "setup/tenant.hpp"
 
 #include <algorithm>
 
@@ -66,6 +67,17 @@ Desired completed(DiffSide side, std::set<std::string> const& vhosts)
     return state;
 }
 
+/// If `side` is what a tenant sees, all else is unknown there. Global parameters are left out, as in its exports.
+void keep_visible(Desired& side, Desired& other)
+{
+    if (!side.hidden_kinds.empty()) {
+        auto const vhosts = vhosts_of(side);
+        keep_vhosts(side, vhosts);
+        keep_vhosts(other, vhosts);
+        std::erase_if(other.objects, [&](Object const& one) { return side.hidden_kinds.contains(one.id.kind); });
+    }
+}
+
 /// Also of the fields that only `before` has.
 std::vector<FieldChange> all_differences(Object const& before, Object after)
 {
@@ -89,10 +101,14 @@ SetupComparison diff_of(DiffSide before, DiffSide after, std::set<std::string> c
     auto first = completed(std::move(before), vhosts);
     auto second = completed(std::move(after), vhosts);
     if (!only_vhosts.empty()) {
+        require_visible(only_vhosts, first);
+        require_visible(only_vhosts, second);
         require_vhosts(only_vhosts, vhosts);
         keep_vhosts(first, only_vhosts);
         keep_vhosts(second, only_vhosts);
     }
+    keep_visible(first, second);
+    keep_visible(second, first);
     settle_passwords(first.objects, second.objects);
     settle_passwords(second.objects, first.objects);
     SetupComparison compared;

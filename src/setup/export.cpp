@@ -156,7 +156,7 @@ std::string line_of(Object const& object, PasswordVariables& secrets)
 /// An empty list would let --prune-cluster delete them all.
 bool has_list(Desired const& actual, Form const& form)
 {
-    return !actual.is_partial || !form.vhost.empty();
+    return (!actual.is_partial || !form.vhost.empty()) && !actual.hidden_kinds.contains(form.kind);
 }
 
 /// Definitions with every list, be it empty.
@@ -172,6 +172,10 @@ ordered_json all_lists(Desired const& actual, std::string const& version)
     root["policies"] = policies["policies"];
     for (auto const& parameter : policies["parameters"]) {
         root["parameters"].push_back(parameter);
+    }
+    if (actual.hidden_kinds.contains(
+            Kind::parameter)) { // with limits and operator policies, it would pass for complete
+        root.erase("parameters");
     }
     return root;
 }

@@ -54,10 +54,10 @@ std::string refusal_in_words(http::Response const& response)
     if (!body.is_object()) {
         return response.body.empty() ? fmt::format("HTTP status {}", response.status) : response.body;
     }
-    if (response.status == 404 || response.status == 405) {
+    auto const words = words_in(body.value("reason", json()));
+    if ((response.status == 404 && (words.empty() || words == "Not Found")) || response.status == 405) {
         return "not supported by this broker";
     }
-    auto const words = words_in(body.value("reason", json()));
     if (words.find("credential_validation_failed") != std::string::npos ||
         words.find("credential valid") != std::string::npos) {
         return "the password does not meet the broker's rules (credential_validator in rabbitmq.conf)";

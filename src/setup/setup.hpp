@@ -62,6 +62,7 @@ struct Desired {
     bool has_policies = false;
     std::vector<Object> unmanaged{}; ///< sorted; what belongs to clients and plugins: see set_aside_unmanaged()
     bool is_partial = false;         ///< see keep_vhosts(): it says nothing of users and global parameters
+    std::set<Kind> hidden_kinds{};   ///< of a cluster: those that the user may not read
 
     /// Whether what is missing there can be deleted: the files have this list, and are about all of the vhost, or at
     /// least about its objects of this kind.

@@ -11,6 +11,7 @@
 #include "setup/form.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pending.hpp"
+#include "setup/tenant.hpp"
 #include "setup/topologies.hpp"
 #include "topology/collect.hpp"
 
@@ -111,16 +112,6 @@ void read_clients(session::Management& api, ClusterState& cluster, std::string c
     }
 }
 
-/// The broker lists limits only for the vhosts that have some.
-void add_empty_limits(Desired& setup)
-{
-    for (auto& object : setup.objects) {
-        if (object.id.kind == Kind::vhost) {
-            object.fields.emplace("limits", "{}");
-        }
-    }
-}
-
 /// With the keys that definitions have. Source: rw_state() in rabbit_mgmt_wm_definitions.erl.
 json with_keys(json const& items, std::initializer_list<char const*> keys)
 {
@@ -204,9 +195,7 @@ ClusterState get_setup(session::Management& api, std::optional<Scope> const& sco
     } else if (scope->vhost && !has_vhost) { // for names that are like it
         add(read, list_of(state.version, "vhosts", api.get_json(k_vhosts, "vhosts")));
     }
-    state.setup = expanded(read, {});
-    set_aside_unmanaged(state.setup, Listing::complete);
-    add_empty_limits(state.setup);
+    state.setup = cluster_setup(read);
     return state;
 }
 
@@ -230,10 +219,8 @@ ClusterState get_setup(session::Management& api, policy::Checkpoint const& check
         add(read, list_of(state.version, "vhosts", api.get_json(k_vhosts, "vhosts")));
     }
     add(read, internal_exchanges(api, state.version));
-    state.setup = expanded(read, {});
+    state.setup = cluster_setup(read);
     checkpoint();
-    set_aside_unmanaged(state.setup, Listing::complete);
-    add_empty_limits(state.setup);
     return state;
 }
 
@@ -253,49 +240,22 @@ std::optional<Scope> scope_of(Selector const& selector)
     }
 }
 
-bool is_visible_to_all(Kind kind)
+ClusterState get_visible_setup(session::Management& api, management::Whoami const& user,
+                               std::optional<Scope> const& scope, policy::Checkpoint const& checkpoint)
 {
-    return kind == Kind::vhost || is_routing(kind);
+    return user.is_administrator() ? get_setup(api, scope, checkpoint) : get_tenant_setup(api, user, scope, checkpoint);
 }
 
-ClusterState get_visible_setup(session::Management& api, Kind kind)
+Desired cluster_setup(Setup const& definitions)
 {
-    ClusterState state{.version = api.get(management::path::k_overview, management::read_overview, "overview").version};
-    auto vhosts = api.get_json(k_vhosts, "vhosts");
-    for (auto const& limited : kind == Kind::vhost ? api.get_json("/api/vhost-limits", "limits") : json::array()) {
-        for (auto& vhost : vhosts) {
-            if (management::text(vhost, "name") == management::text(limited, "vhost")) {
-                vhost["limits"] = management::object_in(limited, "value");
-            }
+    auto setup = expanded(definitions, {});
+    set_aside_unmanaged(setup, Listing::complete);
+    for (auto& object : setup.objects) {
+        if (object.id.kind == Kind::vhost) { // the broker lists limits only for the vhosts that have some
+            object.fields.emplace("limits", "{}");
         }
     }
-    auto read = list_of(state.version, "vhosts", std::move(vhosts));
-    if (kind != Kind::vhost) {
-        auto const& form = form_of(kind);
-        std::string const list(form.list);
-        auto items = json::array();
-        auto const problem =
-            management::for_each_item(api.get(fmt::format("/api/{}?disable_stats=true", list)), [&](json const& item) {
-                // As in definitions: not the built-in exchanges, nor the bindings of the default one.
-                auto const name = management::text(item, kind == Kind::binding ? "source" : "name");
-                if (name.empty() || (kind == Kind::exchange && name.starts_with("amq."))) {
-                    return;
-                }
-                auto& entry = items.emplace_back(json{{"vhost", management::text(item, "vhost")}});
-                for (auto const& member : form.members) {
-                    if (std::string const key(member.name); item.contains(key) && key != "properties_key") {
-                        entry[key] = item.at(key);
-                    }
-                }
-            });
-        if (problem) {
-            api.fail(*problem, list);
-        }
-        add(read, list_of(state.version, list.c_str(), std::move(items)));
-    }
-    state.setup = expanded(read, {});
-    add_empty_limits(state.setup);
-    return state;
+    return setup;
 }
 
 void add_clients(session::Session& session, session::Management& api, ClusterState& state,
@@ -315,7 +275,11 @@ void add_clients(session::Session& session, session::Management& api, ClusterSta
 
 ClusterState get_exact_setup(session::Session& session, session::Management& api)
 {
-    auto state = get_setup(api, policy::checkpoint_of(session, api));
+    return with_exact_bindings(session, api, get_setup(api, policy::checkpoint_of(session, api)));
+}
+
+ClusterState with_exact_bindings(session::Session& session, session::Management& api, ClusterState state)
+{
     std::set<std::string> vhosts;
     for (auto const& object : state.setup.objects) {
         if (has_arguments(object.id)) {
@@ -334,7 +298,9 @@ ClusterState get_exact_setup(session::Session& session, session::Management& api
 
 policy::Rights policy_rights(ClusterState const& state)
 {
-    return {.has_fixed_operator_policies = state.abilities.has_fixed_operator_policies};
+    return {.is_policymaker = !state.tenant || state.tenant->is_policymaker(),
+            .is_administrator = !state.tenant,
+            .has_fixed_operator_policies = state.abilities.has_fixed_operator_policies};
 }
 
 /// A node reports its plugins some seconds after its start, and exchange types at once.

@@ -27,9 +27,10 @@ std::optional<Scope> scope_of(Selector const& selector);
 struct ClusterState {
     Desired setup{};
     std::string version{};
-    std::string id{};             ///< its internal_cluster_id; empty when it has none
+    std::string id{};             ///< its internal_cluster_id, or empty; for a tenant, it names the user too
     Abilities abilities{};        ///< for plans only, see get_abilities()
     std::optional<Scope> scope{}; ///< nothing: it is complete
+    std::optional<management::Whoami> tenant{}; ///< who has read it, unless an administrator: see tenant.hpp
 };
 
 /// Takes the tag administrator.
@@ -41,17 +42,21 @@ ClusterState get_setup(
 ClusterState get_setup(session::Management& api, std::optional<Scope> const& scope,
                        policy::Checkpoint const& checkpoint);
 
-/// Whether the management API lists objects of this kind to users who are not administrators.
-bool is_visible_to_all(Kind kind);
-/// The vhosts, and those objects of such a kind that the user may see.
-ClusterState get_visible_setup(session::Management& api, Kind kind);
+/// As much of the scope as the user of `api` may see.
+ClusterState get_visible_setup(session::Management& api, management::Whoami const& user,
+                               std::optional<Scope> const& scope, policy::Checkpoint const& checkpoint);
+
+/// What a cluster has, from its complete definitions. Pure.
+Desired cluster_setup(Setup const& definitions);
 
 /// Adds what definitions leave out, in those of these vhosts that exist: exclusive queues with their bindings, and the
 /// properties_key of each binding with arguments.
 void add_clients(session::Session& session, session::Management& api, ClusterState& state,
                  std::set<std::string> const& vhosts);
 
-/// get_setup() for a file: its bindings can be made again exactly, and a warning names those that cannot.
+/// Prepares a state for a file: its bindings can be made again exactly, and a warning names those that cannot.
+ClusterState with_exact_bindings(session::Session& session, session::Management& api, ClusterState state);
+/// The same of get_setup().
 ClusterState get_exact_setup(session::Session& session, session::Management& api);
 
 /// Of a state with its abilities. Pure.

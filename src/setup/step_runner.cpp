@@ -231,7 +231,9 @@ void StepRunner::start_parameters(Step const& step)
             refuse(parameter, fmt::format("not set, because {} could not be declared", *missing));
         }
     }
-    if (!ready.empty()) {
+    if (ready.size() == step.objects.size()) {
+        send(step);
+    } else if (!ready.empty()) {
         send(import_step(std::move(ready), m_version));
     }
 }

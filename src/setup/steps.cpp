@@ -250,12 +250,13 @@ private:
 
     void add_imports(std::vector<Object> const& objects, std::vector<Step>& steps) const
     {
-        auto const at_once = objects_at_once(objects);
+        auto const at_once = m_options.is_tenant ? 1 : objects_at_once(objects);
         for (std::size_t at = 0; at < objects.size(); at += at_once) {
             auto const end = std::min(at + at_once, objects.size());
-            steps.push_back(import_step(
-                {objects.begin() + static_cast<std::ptrdiff_t>(at), objects.begin() + static_cast<std::ptrdiff_t>(end)},
-                m_options.version));
+            steps.push_back(m_options.is_tenant ? declare_step(objects[at], m_options.version)
+                                                : import_step({objects.begin() + static_cast<std::ptrdiff_t>(at),
+                                                               objects.begin() + static_cast<std::ptrdiff_t>(end)},
+                                                              m_options.version));
             if (objects.front().id.kind == Kind::parameter) {
                 steps.back().kind = StepKind::parameters;
             }
@@ -333,7 +334,8 @@ private:
             }
         }
         for (auto const& vhost : vhosts) {
-            if (auto const* const there = final_permission(vhost); there == nullptr || there->fields != full_access()) {
+            if (auto const* const there = final_permission(vhost);
+                !m_options.is_tenant && (there == nullptr || there->fields != full_access())) {
                 m_access.insert(vhost);
                 add_imports({{.id = own_permission(vhost), .fields = full_access()}}, m_steps.second);
             }
@@ -384,6 +386,16 @@ Step import_step(std::vector<Object> objects, std::string const& version)
                 .body = base::json_text(definitions_of(objects, version)),
                 .repeatable = true};
     return {.write = std::move(write), .objects = std::move(objects)};
+}
+
+Step declare_step(Object const& object, std::string const& version)
+{
+    bool const is_binding = object.id.kind == Kind::binding;
+    return {.write = {.method = is_binding ? "POST" : "PUT",
+                      .path = is_binding ? bindings_path(object.id) : deletion_of(object).path,
+                      .body = base::json_text(definitions_of({object}, version).front().front()),
+                      .repeatable = true},
+            .objects = {object}};
 }
 
 Steps steps_of(Plan const& plan, Desired const& desired, Desired const& actual, PlanOptions const& options)

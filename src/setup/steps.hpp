@@ -27,6 +27,9 @@ struct Step {
 
 Step import_step(std::vector<Object> objects, std::string const& version);
 
+/// Makes one exchange, queue, binding or parameter, which takes no administrator.
+Step declare_step(Object const& object, std::string const& version);
+
 /// Where the bindings between the two ends of this one are listed.
 std::string bindings_path(Identity const& binding);
 

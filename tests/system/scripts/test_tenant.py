@@ -5,6 +5,14 @@ import pytest
 
 from lab.cluster import Cluster
 from lab.hosted import PROVIDER_CONF, HostedVhost
+from lab.wait import wait_until
+from lab.witness import Vhost
+from system.scripts.queues import fill, numbers_in
+from system.scripts.test_jobs import (  # noqa: F401; these jobs stay within a vhost, and run here too
+    APPLICATION, TestDrain, test_add_a_key_to_a_policy, test_await_a_message, test_classic_to_quorum,
+    test_consumers_of_a_new_queue, test_deepest_queues_as_csv, test_depth_as_a_number, test_dump_and_load,
+    test_memory_of_a_queue, test_publish_a_file_with_headers, test_purge_a_vhost, test_rename_a_queue,
+    test_wait_for_consumers)
 
 POLICIES = 'policies = [{ name = "limit", pattern = "^orders$", definition = { max-length = 1000 } }]\n'
 
@@ -24,9 +32,80 @@ def vhost(cluster):
 @pytest.mark.parametrize("command", ["policy", "setup"])
 def test_the_providers_policy_is_not_pruned(cluster, vhost, command):
     administrator = cluster.rmqha.using("--vhost", vhost.name)
-    for rmqha in [administrator] + [vhost.rmqha] * (command == "policy"):
+    for rmqha in (administrator, vhost.rmqha):
         assert 'keeping operator policy "provider"' in rmqha(command, "apply", "-", "--prune", "--yes", stdin=POLICIES).err
         rmqha(command, "plan", "-", "--prune", stdin=POLICIES)
     changed = administrator("policy export").out.replace("8000000", "5").replace("1000", "2000")
     assert "allows no changes" in administrator(command, "apply", "-", "--yes", stdin=changed, exits=3).flat
     assert cluster.api("GET", f"policies/{vhost.path}/limit")["definition"] == {"max-length": 2000}
+
+
+@pytest.fixture
+def neighbour(cluster, vhost):
+    """Somebody else's vhost."""
+    with Vhost(cluster, vhost.name + "-neighbour") as made:
+        fill(made, "theirs", 1)
+        yield made
+
+
+def test_provision_find_drift_and_prune(vhost, neighbour):
+    files = f"- --prune --set name={vhost.name}"
+    assert [vhost.rmqha.json("setup apply " + files, stdin=APPLICATION)["changed"] for _ in range(2)] == [True, False]
+    vhost.client.publish("events", "order.new", b"7", {})
+    fill(vhost, "by-hand", 2)
+    assert "by-hand" in vhost.rmqha("setup plan " + files, stdin=APPLICATION, exits=1).out
+    assert "2 messages" in vhost.rmqha(f"setup apply {files} --yes", stdin=APPLICATION).flat
+    assert list(vhost.queue_types()) == ["orders"] and numbers_in(vhost, "orders") == [7]
+    assert numbers_in(neighbour, "theirs") == [0]
+
+
+@pytest.mark.parametrize("tag", ["management", "policymaker"])
+@pytest.mark.parametrize("file", ["shop.toml", "shop.json"])
+def test_an_export_prunes_nothing_that_was_hidden(cluster, vhost, neighbour, tmp_path, tag, file):
+    vhost.rmqha(f"setup apply - --set name={vhost.name}", stdin=APPLICATION)
+    vhost.rmqha(f"setup set shovel out src-uri=amqp:///{vhost.path} src-queue=orders", "dest-uri=amqp://127.0.0.1:1",
+                "dest-queue=far")
+    tenant = vhost.login(tag)
+    assert "leaving out what this user may not read: users" in tenant("setup export", tmp_path / file).flat
+    exported = (tmp_path / file).read_text()
+    assert "order.*" in exported and neighbour.name not in exported and ("far" in exported) == (tag == "policymaker")
+    for rmqha in (tenant, cluster.rmqha):
+        rmqha("setup plan --prune", tmp_path / file)
+    assert "not compared" in tenant("setup diff", cluster.context, f"{vhost.name}-{tag}").out
+    assert "orders" in tenant("setup export --graph dot").out
+    assert tenant("setup list bindings --columns routing_key --no-headers").out == "order.*\n"
+
+
+def test_what_is_hidden_is_named_once(cluster, vhost, neighbour):
+    everything = cluster.rmqha("setup export --only-vhost", vhost.name, "--only-vhost", neighbour.name).out
+    fill(vhost, "later", 0)
+    before = cluster.api("GET", "permissions"), neighbour.definitions()
+    said = vhost.rmqha("setup apply - --prune --yes", stdin=everything, exits=3).flat
+    assert said.count("not compared") == 2 and "theirs" not in said
+    assert not vhost.queue_types() and (cluster.api("GET", "permissions"), neighbour.definitions()) == before
+    vhost.rmqha("setup apply - --prune-cluster --yes", stdin=everything, exits=77)
+    for line in ("setup delete queue theirs", "queue delete theirs", "policy delete theirs", "setup delete user rmqha"):
+        vhost.rmqha(line, "--vhost", neighbour.name, "--if-exists", "--yes", exits=77)
+
+
+def test_delete_if_it_exists(cluster, vhost):
+    fill(vhost, "old", 1)
+    vhost.rmqha("setup set exchange old")
+    vhost.rmqha("policy set old ^none max-length=1")
+    for line, kind in (("queue delete", "queues"), ("policy delete", "policies"), ("setup delete exchange", "exchanges")):
+        assert [vhost.rmqha.json(line, "old", "--if-exists", "--yes")["changed"] for _ in range(2)] == [True, False]
+        assert cluster.api("GET", f"{kind}/{vhost.path}/old") is None
+
+
+def test_a_replacement_keeps_the_bindings_or_does_not_begin(vhost):
+    fill(vhost, "q", 0)
+    vhost.client.channel.queue_bind("q", "amq.headers", arguments={"size": 1 << 40})
+    before = vhost.definitions()
+    replace = "setup set queue q --replace --yes"
+    cannot_bind = vhost.login("management", {"configure": ".*", "write": ".*", "read": "^q"})
+    assert "cannot restore" in cannot_bind(replace, "x-max-length=9", exits=3).flat
+    assert "not replaced" in vhost.rmqha(replace, "type=quorum", "auto_delete=true", exits=3).flat
+    assert vhost.definitions() == before
+    vhost.rmqha(replace, "x-max-length=9")
+    vhost.client.publish("amq.headers", "", b"3", {"headers": {"size": 1 << 40}})
+    assert list(vhost.queue_types()) == ["q"] and numbers_in(vhost, "q") == [3] and vhost.definitions() != before
