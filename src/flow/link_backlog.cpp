@@ -5,6 +5,7 @@
 #include "flow/links.hpp"
 #include "management/fields.hpp"
 #include "management/request.hpp"
+#include "output/console.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
 #include "topology/counter.hpp"
@@ -31,7 +32,11 @@ bool is_unconnected(Link const& link)
 class LinkBacklogs {
 public:
     LinkBacklogs(session::Session& session, session::Management& api, std::string vhost)
-        : m_api(api), m_vhost(std::move(vhost)), m_counter(session), m_addresses(addresses_of(session.settings().nodes))
+        : m_console(session.console),
+          m_api(api),
+          m_vhost(std::move(vhost)),
+          m_counter(session),
+          m_addresses(addresses_of(session.settings().nodes))
     {
     }
 
@@ -104,7 +109,17 @@ public:
     /// A shovel goes on delivering to a queue that is gone, and the broker confirms what it cannot route.
     void delete_queues(std::set<std::string> const& queues)
     {
-        auto const listed = read_shovels(m_api.get(k_shovels_path), m_addresses);
+        auto const is_denied = [](auto const& answer) {
+            return problem_of(answer) != nullptr && problem_of(answer)->kind == management::Problem::Kind::permission;
+        };
+        auto listed = read_shovels(m_api.get(k_shovels_path), m_addresses);
+        if (is_denied(listed)) {
+            listed = read_shovel_parameters(m_api.get(k_shovel_parameters_path), m_addresses);
+        }
+        if (is_denied(listed)) {
+            m_console.warn("not checked whether a shovel delivers to a deleted queue: that requires the tag "
+                           "policymaker or monitoring");
+        }
         for (auto const& shovel : value_of(listed) != nullptr ? *value_of(listed) : std::vector<Link>{}) {
             if (shovel.target && shovel.target->first == m_vhost && queues.contains(shovel.target->second) &&
                 !is_unconnected(shovel)) {
@@ -197,6 +212,7 @@ private:
                            .vhost = m_vhost});
     }
 
+    output::Console& m_console;
     session::Management& m_api;
     std::string m_vhost;
     topology::Counter m_counter;

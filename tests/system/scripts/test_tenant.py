@@ -109,3 +109,13 @@ def test_a_replacement_keeps_the_bindings_or_does_not_begin(vhost):
     vhost.rmqha(replace, "x-max-length=9")
     vhost.client.publish("amq.headers", "", b"3", {"headers": {"size": 1 << 40}})
     assert list(vhost.queue_types()) == ["q"] and numbers_in(vhost, "q") == [3] and vhost.definitions() != before
+
+
+def test_a_shovel_into_a_deleted_queue(cluster, vhost):
+    fill(vhost, "from", 0)
+    fill(vhost, "to", 0)
+    uri = f"amqp:///{vhost.path}"
+    vhost.rmqha(f"setup set shovel in src-uri={uri} src-queue=from dest-uri={uri} dest-queue=to")
+    wait_until("it runs", lambda: [one for one in cluster.api("GET", f"shovels/{vhost.path}") if one["state"] == "running"])
+    assert "delivers to it" in vhost.rmqha("queue delete to --dry-run").flat
+    assert "not checked whether a shovel" in vhost.login("management")("queue delete to --dry-run").flat
