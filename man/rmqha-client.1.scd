@@ -28,6 +28,9 @@ then chosen. A connection must meet all the conditions that are given.
 *--queue* _QUEUE_
 	@help, in the vhost of *--vhost*.
 
+*--only-vhost* _VHOST_
+	@help. *--vhost* alone does not limit these commands.
+
 *--idle-for* _DURATION_
 	Only the connections that have carried nothing but heartbeats for this long, and hold no unacknowledged or uncommitted
 	message. *close*

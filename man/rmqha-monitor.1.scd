@@ -437,6 +437,10 @@ in the last minute, and what was not checked; JSON has that list as _not\_checke
 *--no-logs*
 	@help.
 
+*--only-vhost* _VHOST_
+	@help. Nodes and alarms are still shown, and no logs are read. What this user cannot see of the rest of the cluster
+	does not make the result UNKNOWN. *watch* and *serve* take it too.
+
 ## check
 
 For Nagios and cron. It always exits with 0 OK, 1 WARNING, 2 CRITICAL or 3 UNKNOWN, even after wrong usage or
@@ -803,6 +807,9 @@ lost now, by the rules of *rmqha failover can-stop --strict*. It lists up to 20 
 every zone. JSON has all, under _zones_, _zone\_queues_ and _round\_trips_; _survives_ is "yes", "no" or "unknown".
 Exclusive queues are left out. Without zones, the rules AUDIT-ZONE-\* are not applied.
 
+*--only-vhost* _VHOST_
+	@help.
+
 *--skip* _CODE_
 	@help.
 
@@ -1004,6 +1011,9 @@ position in _names_, from 0.
 
 *--no-queues*
 	@help.
+
+*--only-vhost* _VHOST_
+	@help. Give *diff* the same option to compare such a recording with now.
 
 ## diff
 

@@ -53,6 +53,9 @@ Lists the policies and operator policies of a vhost.
 *--all-vhosts*
 	@help.
 
+*--only-vhost* _VHOST_
+	@help.
+
 *--operator*
 	@help.
 
@@ -259,6 +262,9 @@ These codes are about losing messages, and also cover the arguments of queues:
 *--all-vhosts*
 	@help.
 
+*--only-vhost* _VHOST_
+	@help.
+
 ## plan
 
 Shows what a file would change: for each queue, the policy before and after and the changed arguments, and
@@ -273,6 +279,9 @@ up to a minute. In that case allow more time, for example *--deadline* 2m.
 _FILE_
 	TOML or JSON, including definitions exported by RabbitMQ, and the JSON of *list* and of _/api/policies_; _-_ for
 	standard input. Times and sizes may have a unit, such as _"1h"_. See *FILES*.
+
+*--only-vhost* _VHOST_
+	@help.
 
 *--prune*
 	@help.
@@ -299,6 +308,9 @@ If the broker's version does not know a key or an *apply_to*, nothing is changed
 another reason, *apply* stops at that policy; run the same command again to apply the rest. Each change may take 20
 seconds, unless *--deadline* limits the total.
 
+*--only-vhost* _VHOST_
+	@help.
+
 *--prune*
 	@help. It asks first. Operator policies stay, with a note, if the user is no administrator or the broker allows no
 	changes to them, as on Amazon MQ. One that the file would change is then skipped, and the exit code is 3.
@@ -323,6 +335,9 @@ Exports policies in the format of *apply*, always in the same order: as TOML or,
 definitions that RabbitMQ can import too.
 
 *--all-vhosts*
+	@help.
+
+*--only-vhost* _VHOST_
 	@help.
 
 # FILES

@@ -131,6 +131,9 @@ _PATTERN_
 *--all-vhosts*
 	@help.
 
+*--only-vhost* _VHOST_
+	@help.
+
 *--type* _quorum|classic|stream_
 	@help.
 
@@ -768,6 +771,9 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 	@help. It plans for all their classic queues, or for those of *--pattern*. With *--to-context*, each vhost goes to
 	the vhost of the same name there. If a vhost cannot be read, the others are planned, and the exit code is 3. The
 	migration itself takes one vhost at a time.
+
+*--only-vhost* _VHOST_
+	@help.
 
 *--to-version* _VERSION_
 	With *--plan*: plan for a cluster with this RabbitMQ version. Without *--in-place*, *--to-vhost* or

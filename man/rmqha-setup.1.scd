@@ -67,6 +67,9 @@ _NAME_
 *--no-headers*
 	@help. See *LISTS* in *rmqha*(1).
 
+*--only-vhost* _VHOST_
+	@help.
+
 ## set
 
 Creates an object in the vhost of *--vhost*, or changes the fields that you give. It works as *apply* does with a file
@@ -149,6 +152,9 @@ _FILE_
 
 *--allow-unknown*
 	@help.
+
+*--only-vhost* _VHOST_
+	@help. The rest is left out, with a warning, and nothing outside is pruned.
 
 *--prune*
 	Delete objects that are missing from the files. A kind of object is pruned only if the files have a list for it: a

@@ -797,6 +797,13 @@ and do not get the login of the current one: a note says so. To use that login, 
 A path that begins with _~/_ is in the home directory. Other relative paths start from the directory of the
 configuration file.
 
+## Contexts for some vhosts
+
+*only\_vhost = ["shop"]* in a context, or *RMQHA\_ONLY\_VHOST*, is the default of *--only-vhost* for every command that has that
+option. Where a command has *--all-vhosts*, it limits that. A single vhost is also the default of *--vhost*; a command for one vhost
+still works in any that *--vhost* names. *queue rebalance*, *setup restore* and *cluster secure* cannot be limited, and exit with 77.
+Backups, bundles and the commands for nodes cover the whole cluster.
+
 ## Read-only contexts
 
 With *read\_only = true* in a context, a command that would change its cluster, take or publish messages, or change its hosts

@@ -50,6 +50,11 @@ void add_rule_options(Command command, RuleOptions& options)
                           "leaders are never reported");
 }
 
+void add_status_vhosts(Command command, RuleOptions& options)
+{
+    add_only_vhost(command, options.vhosts, "show only the queues, links and limits of this vhost");
+}
+
 void add_silence_option(Command command, RuleOptions& options)
 {
     command.add_text("--silence", options.silences, "CODE[:OBJECT]",

@@ -2,6 +2,7 @@
 
 #include "cmd/cli/baseline.hpp"
 #include "cmd/cli/flow_options.hpp"
+#include "cmd/cli/only_vhosts.hpp"
 
 #include "health/checks.hpp"
 #include "health/flow_observer.hpp"
@@ -9,9 +10,6 @@
 #include <optional>
 
 namespace rmqha::cmd {
-
-class Command;
-class Context;
 
 /// What a monitor command's own options say of when a figure is worth a finding.
 struct RuleOptions {
@@ -25,6 +23,7 @@ struct RuleOptions {
     FlowThresholdOptions flow;
     std::vector<std::string> silences;
     BaselineOptions baseline;
+    OnlyVhosts vhosts;
 };
 
 /// The heading of those that are thresholds.
@@ -33,10 +32,14 @@ inline constexpr auto* k_thresholds_heading = "Thresholds (override the context)
 /// `options` must live as long as the option tree.
 void add_rule_options(Command command, RuleOptions& options);
 
+/// For the commands that show all findings.
+void add_status_vhosts(Command command, RuleOptions& options);
+
 /// For the commands that apply silences.
 void add_silence_option(Command command, RuleOptions& options);
 
-/// Throws Error(usage) when a test message is asked for together with --dry-run.
+/// Throws Error(usage) when a test message is asked for together with --dry-run, and Error(denied) if the context is
+/// read-only.
 void require_test_messages_allowed(Context& context, bool end_to_end);
 
 /// The options over the context's thresholds over the defaults. Reads the baseline's file.

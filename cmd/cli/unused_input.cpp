@@ -5,9 +5,7 @@
 #include <fmt/format.h>
 
 namespace rmqha::cmd {
-namespace {
 
-/// Null if they are refused, which the command will report.
 config::Settings const* valid_settings(Context& context)
 {
     try {
@@ -16,8 +14,6 @@ config::Settings const* valid_settings(Context& context)
         return nullptr;
     }
 }
-
-} // namespace
 
 void warn_of_empty_values(Context& context, std::vector<EmptyValue> const& values)
 {

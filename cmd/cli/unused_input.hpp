@@ -9,6 +9,9 @@
 // get none.
 namespace rmqha::cmd {
 
+/// Null if they are refused, which the command will report.
+config::Settings const* valid_settings(Context& context);
+
 /// Each with the context or vhost that is used instead.
 void warn_of_empty_values(Context& context, std::vector<EmptyValue> const& values);
 

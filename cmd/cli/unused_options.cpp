@@ -53,6 +53,8 @@ constexpr auto k_unused_rules = std::to_array<UnusedRule>({
     {"queue migrate", "--relaxed", "--rollback --in-place", "it is for the migration, not for its rollback"},
     {"queue list|queue migrate|policy list|policy lint|policy export", "--vhost", "--all-vhosts",
      "--all-vhosts includes every vhost; omit one of them"},
+    {"queue list|queue migrate|policy list|policy lint|policy export|setup list", "--vhost", "--only-vhost",
+     "--only-vhost names the vhosts; omit one of them"},
     {"setup plan|setup apply", "--prune", "--prune-cluster",
      "--prune-cluster deletes more, in all vhosts; omit that to prune only the files' vhosts"},
     {"setup set", "--replace", "!kind=queue|queues|exchange|exchanges",

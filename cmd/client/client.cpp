@@ -21,6 +21,7 @@ void add_client_choice(Command command, ClientChoiceOptions& options, Effect eff
                              ? "only the connections that have carried nothing but heartbeats for this long"
                              : "only the connections that have carried nothing but heartbeats for this long; waiting "
                                "consumers stay, unless CONNECTION or --queue names them");
+    add_only_vhost(command, options.vhosts, "only the connections to this vhost");
     if (effect != Effect::reads) {
         user.refuse_empty();
         queue.refuse_empty();
@@ -29,8 +30,12 @@ void add_client_choice(Command command, ClientChoiceOptions& options, Effect eff
 
 flow::ClientChoice choice_of(Context& context, ClientChoiceOptions const& options)
 {
-    flow::ClientChoice choice{
-        .names = options.names, .user = options.user, .idle_for = options.idle_for, .if_exists = options.if_exists};
+    flow::ClientChoice choice{.names = options.names,
+                              .user = options.user,
+                              .idle_for = options.idle_for,
+                              .if_exists = options.if_exists,
+                              .vhosts = options.vhosts.as_set()};
+    require_vhosts(context, options.vhosts);
     if (!options.queue.empty()) {
         choice.queue.emplace(context.settings().vhost, options.queue);
     }

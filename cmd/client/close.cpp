@@ -65,6 +65,27 @@ std::vector<flow::Connection> close_and_wait(Context& context, session::Manageme
     return open;
 }
 
+/// Of those that are not `open`: 3 connections (2 to vhost "a", 1 to vhost "b").
+std::string connections_text(std::vector<flow::Client> const& clients, std::vector<flow::Connection> const& open = {})
+{
+    std::map<std::string, std::size_t> counts;
+    for (auto const& client : clients) {
+        if (std::ranges::count(open, client.connection.name, &flow::Connection::name) == 0) {
+            ++counts[output::escaped(client.connection.vhost)];
+        }
+    }
+    auto text = base::counted(clients.size() - open.size(), "connection");
+    if (counts.size() <= 1) {
+        return counts.empty() || counts.contains("/") ? text
+                                                      : fmt::format(R"({} to vhost "{}")", text, counts.begin()->first);
+    }
+    std::vector<std::string> parts;
+    for (auto const& [vhost, count] : counts) {
+        parts.push_back(fmt::format(R"({} to vhost "{}")", base::format_count(count), vhost));
+    }
+    return fmt::format("{} ({})", text, fmt::join(parts, ", "));
+}
+
 void answer_closed(Context& context, std::vector<flow::Client> const& clients,
                    std::vector<flow::Connection> const& open, safety::Harms const& losses)
 {
@@ -75,8 +96,7 @@ void answer_closed(Context& context, std::vector<flow::Client> const& clients,
             !context.dry_run() && std::ranges::count(open, client.connection.name, &flow::Connection::name) == 0;
     }
     answer(context,
-           fmt::format("{} {}\n", context.dry_run() ? "would close" : "closed",
-                       base::counted(clients.size() - open.size(), "connection")) +
+           fmt::format("{} {}\n", context.dry_run() ? "would close" : "closed", connections_text(clients, open)) +
                (context.dry_run() ? "" : bystander_losses_page(losses, context.console.layout())),
            with_changed(
                context,
@@ -116,11 +136,11 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
         answer_closed(context, {}, {}, {});
         return base::ExitCode::ok;
     }
-    std::set<std::string> vhosts;
-    for (auto const& client : clients) {
-        vhosts.insert(client.connection.vhost);
+    if (choice.vhosts.empty() && std::ranges::any_of(clients, [&](flow::Client const& one) {
+            return one.connection.vhost != context.settings().vhost;
+        })) {
+        warn_of_unused_vhost(context, "it also closes connections to other vhosts; for one, use --only-vhost");
     }
-    warn_of_other_vhosts(context, vhosts);
     if (context.wants_table()) {
         context.console.answer(client_list(clients).table(context.console.layout()));
         context.console.flush();
@@ -130,8 +150,8 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
         answer_closed(context, clients, {}, losses);
         return base::ExitCode::ok;
     }
-    if (!context.confirmed(fmt::format("close {}, and requeue the unacknowledged messages",
-                                       base::counted(clients.size(), "connection")))) {
+    if (!context.confirmed(
+            fmt::format("close {}, and requeue the unacknowledged messages", connections_text(clients)))) {
         context.console.note("no connection was closed");
         return base::ExitCode::no;
     }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cmd/cli/command.hpp"
+#include "cmd/cli/only_vhosts.hpp"
 
 #include "flow/clients.hpp"
 #include "output/list.hpp"
@@ -20,6 +21,7 @@ struct ClientChoiceOptions {
     std::string queue;
     std::optional<base::milliseconds> idle_for;
     bool if_exists = false;
+    OnlyVhosts vhosts;
 };
 
 /// `options` must live as long as the option tree.

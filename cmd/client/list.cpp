@@ -89,10 +89,10 @@ base::ExitCode list_clients(Context& context, ClientListOptions const& options)
                           "See `rmqha queue list`.");
     }
     sort_clients(clients, options);
-    if (std::ranges::any_of(clients,
-                            [&](auto const& one) { return one.connection.vhost != context.settings().vhost; })) {
-        warn_of_unused_vhost(context,
-                             "it lists the connections of all vhosts; --queue and --of-user choose among them");
+    if (choice.vhosts.empty() && std::ranges::any_of(clients, [&](auto const& one) {
+            return one.connection.vhost != context.settings().vhost;
+        })) {
+        warn_of_unused_vhost(context, "it lists the connections of all vhosts; for one, use --only-vhost");
     }
     options.consumers ? answer_consumers(context, api, clients, choice, options.style)
                       : answer_clients(context, clients, options.style);

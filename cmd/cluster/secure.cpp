@@ -1,9 +1,9 @@
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/own_text.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cli/secret_files.hpp"
-#include "cmd/cli/unused_input.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/nested_context.hpp"
 #include "cmd/page/audit.hpp"
@@ -302,7 +302,7 @@ void add_cluster_secure(Command cluster)
     sub.add_flag("--check", options->check, "only report unsafe users, as monitor audit does");
     sub.set_examples({{"rmqha cluster secure", "on a fresh cluster; deletes guest last"},
                       {"rmqha cluster secure --check", "exits 0 if there is nothing to report"}});
-    set_all_vhosts(sub, "the new users get permissions in all vhosts");
+    refuse_only_vhost(sub, "the new users get permissions in all vhosts");
     sub.set_action(Effect::plans, secure, options);
 }
 

@@ -2,6 +2,7 @@
 
 #include "cmd/cli/baseline.hpp"
 #include "cmd/cli/environment_files.hpp"
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/orchestrator.hpp"
 #include "cmd/cli/runner.hpp"
@@ -40,6 +41,7 @@ struct AuditOptions {
     std::vector<std::string> skipped;
     std::vector<std::string> environments;
     BaselineOptions baseline;
+    OnlyVhosts vhosts;
 };
 
 ExitCode code_of(std::vector<audit::Finding> const& findings)
@@ -154,9 +156,15 @@ Audit audit_of(Context& context, AuditOptions const& options)
     facts.now = audit.time = context.clock.wall();
     facts.environments = std::move(environments);
     facts.deep = static_cast<std::uint64_t>(settings.thresholds.queue_backlog_max.warning);
-    add_partition_handling(context, facts);
-    facts.zones = zone_report(context, facts, options);
-    facts.orchestrator = orchestrator_facts(context, orchestrator::Depth::containers);
+    if (options.vhosts.empty()) {
+        add_partition_handling(context, facts);
+        facts.zones = zone_report(context, facts, options);
+        facts.orchestrator = orchestrator_facts(context, orchestrator::Depth::containers);
+    } else {
+        require_permissions(context, options.vhosts);
+        audit::narrow(facts, options.vhosts.as_set());
+        std::erase_if(audit.rules, [](audit::Rule const& rule) { return !rule.by_vhost; });
+    }
     if (auto const home = facts.orchestrator.set ? home_of_settings(facts.orchestrator) : ""; !home.empty()) {
         context.console.note("where a remedy says rabbitmq.conf, change " + home);
     }
@@ -200,6 +208,7 @@ void add_monitor_audit(Command monitor)
     auto const options = std::make_shared<AuditOptions>();
     auto const command = monitor.add_command("audit", "Check the configuration for availability risks");
     command.add_text("--skip", options->skipped, "CODE", "skip the rule with this code; repeat for more");
+    add_only_vhost(command, options->vhosts, "apply only the rules for the queues and policies of this vhost");
     add_environment_option(command, options->environments);
     add_baseline_options(command, options->baseline, "today's warnings");
     command.set_examples(

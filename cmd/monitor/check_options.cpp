@@ -82,10 +82,8 @@ void add_check_options(Command command, CheckOptions& options)
     command.add_text("checks", options.checks, fmt::format("{}", fmt::join(topics, "|")),
                      fmt::format("what to check (default all): {}; or the code of a finding, such as NODE-DOWN",
                                  fmt::join(topics, ", ")));
-    command
-        .add_text("--only-vhost", options.vhosts, "VHOST",
-                  "check only this vhost: its queues, links and limits, and alarms; repeat for more")
-        .refuse_empty();
+    add_only_vhost(command, options.rules.vhosts, "check only this vhost: its queues, links and limits, and alarms",
+                   [&options](Context&) { return options.queues.empty() && options.pattern.empty(); });
     command.add_text("--queue", options.queues, "QUEUE", "check only this queue, and alarms; repeat for more")
         .refuse_empty();
     command
@@ -152,7 +150,9 @@ void check(CheckOptions const& options)
 
 std::optional<health::Scope> scope_of(CheckOptions const& options, std::string const& vhost)
 {
-    health::Scope scope{{options.vhosts.begin(), options.vhosts.end()}, {options.queues.begin(), options.queues.end()}};
+    health::Scope scope{.vhosts = options.rules.vhosts.as_set(),
+                        .queues = {options.queues.begin(), options.queues.end()},
+                        .login_vhost = vhost};
     if (!options.pattern.empty()) {
         scope.pattern.emplace(options.pattern);
     }

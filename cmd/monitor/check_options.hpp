@@ -26,7 +26,6 @@ struct CheckOptions {
     int runs = 1;
     bool logs = false;
     bool changes_only = false;
-    std::vector<std::string> vhosts;
     std::vector<std::string> queues;
     std::string pattern;
 };

@@ -1,11 +1,12 @@
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/monitor/commands.hpp"
 #include "cmd/monitor/diff_page.hpp"
+
+#include "base/units.hpp"
 #include "recording/recording.hpp"
 #include "recording/taking.hpp"
 #include "session/connection.hpp"
-
-#include "base/units.hpp"
 
 #include <fmt/format.h>
 
@@ -25,6 +26,7 @@ struct DiffOptions {
     std::string after;
     std::string from;
     std::string to;
+    OnlyVhosts vhosts;
 };
 
 /// The moment meant by `text`, or by `otherwise` when that is empty.
@@ -46,10 +48,10 @@ void tell_damage(Context& context, std::string const& path, Recording const& rec
     }
 }
 
-recording::Moment now(Context& context)
+recording::Moment now(Context& context, OnlyVhosts const& vhosts)
 {
     auto const deadline = deadline_after_login(context, k_diff_time);
-    recording::Moments moments(context, {});
+    recording::Moments moments(context, {.vhosts = vhosts.as_set()});
     auto moment = moments.take(deadline - health::k_last_words);
     if (auto const& why = moments.not_reached()) {
         throw base::Error(*why);
@@ -71,7 +73,7 @@ ExitCode diff(Context& context, DiffOptions const& options)
         comparison.after = first.moment(to);
         comparison.after_from = options.before;
     } else if (options.after.empty()) {
-        comparison.after = now(context);
+        comparison.after = now(context, options.vhosts);
         comparison.after_from = "now";
     } else {
         Recording const second(options.after);
@@ -115,6 +117,7 @@ void add_monitor_diff(Command monitor)
                      "last, or first if only --to is given");
     command.add_text("--to", options->to, "WHEN",
                      "snapshot of the second file, or of the first if there is only one (default last)");
+    add_only_vhost(command, options->vhosts, "for a recording of only this vhost, when it is compared with now");
     command.set_examples(
         {{"rmqha monitor diff prod.ndjson", "changes since the last snapshot; exits 0 if there are none, 1 if some"},
          {"rmqha monitor diff prod.ndjson --from 2h", "changes within the last two hours"},

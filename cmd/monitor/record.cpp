@@ -1,3 +1,4 @@
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/monitor/commands.hpp"
 
@@ -22,13 +23,16 @@ struct RecordOptions {
     std::optional<base::milliseconds> duration;
     std::string output;
     bool no_queues = false;
+    OnlyVhosts vhosts;
 };
 
 /// Takes one moment after the other and hands each on before the next.
 class Recorder {
 public:
     Recorder(Context& context, RecordOptions const& options)
-        : m_context(context), m_options(options), m_moments(context, {.queues = !options.no_queues})
+        : m_context(context),
+          m_options(options),
+          m_moments(context, {.queues = !options.no_queues, .vhosts = options.vhosts.as_set()})
     {
     }
 
@@ -100,6 +104,7 @@ ExitCode record(Context& context, RecordOptions options)
         context.console.note(fmt::format("would append to {}:", options.output));
         options.output.clear();
     }
+    require_vhosts(context, options.vhosts);
     Recorder(context, options).run();
     return ExitCode::ok;
 }
@@ -115,6 +120,7 @@ void add_monitor_record(Command monitor)
     command.add_duration("--duration", options->duration, "stop after this time");
     command.add_text("--output", options->output, "FILE", "append to this file (default: standard output)");
     command.add_flag("--no-queues", options->no_queues, "do not check queues");
+    add_only_vhost(command, options->vhosts, "record only the queues and policies of this vhost");
     command.set_examples({{"rmqha monitor record --output prod.ndjson", "record every ten seconds until interrupted"},
                           {"rmqha monitor record --count 1 --output prod.ndjson", "record one snapshot, from cron"},
                           {"rmqha monitor record --interval 1s --duration 10m --output drill.ndjson",

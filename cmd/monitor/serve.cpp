@@ -40,7 +40,8 @@ public:
                                 .clients = options.rules.defaults.clients,
                                 .end_to_end = options.rules.end_to_end,
                                 .flow = followed_flow(context.settings(), options.rules, !options.no_queues),
-                                .supervisors = health::Supervisors::all})
+                                .supervisors = health::Supervisors::all,
+                                .vhosts = options.rules.vhosts.as_set()})
     {
     }
 
@@ -187,6 +188,7 @@ base::ExitCode serve_cluster(Context& context, ServeOptions options)
     check(options);
     check_receivers(options.alerts, context.console);
     require_test_messages_allowed(context, options.rules.end_to_end);
+    require_vhosts(context, options.rules.vhosts);
     if (context.dry_run()) {
         withhold_alerts(options.alerts, context.console);
     }

@@ -35,6 +35,7 @@ void add_serve_options(Command command, ServeOptions& options)
                     "require the bearer token in this file, except for /healthz and /readyz");
     add_silence_option(command, options.rules);
     add_baseline_options(command, options.rules.baseline);
+    add_status_vhosts(command, options.rules);
     add_rule_options(command, options.rules);
     add_alert_options(command, options.alerts);
     add_alert_per_queue(command, options.alerts);

@@ -63,17 +63,19 @@ Status status_of(Context& context, StatusOptions const& options)
     health::FlowOptions const flow{.thresholds = rules.thresholds, .observe = options.observe, .samples_more = true};
 
     Status status;
-    status.snapshot =
-        health::take_snapshot(context, {.extends = true,
-                                        .queues = !options.no_queues,
-                                        .replica_lag = options.rules.defaults.replica_lag_max.has_value(),
-                                        .clients = options.rules.defaults.clients,
-                                        .end_to_end = options.rules.end_to_end,
-                                        .flow = options.no_queues ? std::nullopt : std::optional(flow),
-                                        .names_causes = true,
-                                        .certificates = true,
-                                        .logs = options.no_logs ? health::LogSource{} : available_logs(context),
-                                        .supervisors = health::Supervisors::all});
+    status.snapshot = health::take_snapshot(
+        context,
+        {.extends = true,
+         .queues = !options.no_queues,
+         .replica_lag = options.rules.defaults.replica_lag_max.has_value(),
+         .clients = options.rules.defaults.clients,
+         .end_to_end = options.rules.end_to_end,
+         .flow = options.no_queues ? std::nullopt : std::optional(flow),
+         .names_causes = true,
+         .certificates = true,
+         .logs = options.no_logs || !options.rules.vhosts.empty() ? health::LogSource{} : available_logs(context),
+         .supervisors = health::Supervisors::all,
+         .vhosts = options.rules.vhosts.as_set()});
     auto const orchestrated = health::lacks_a_node(status.snapshot)
                                   ? orchestrator_facts(context, orchestrator::Depth::set)
                                   : orchestrator::Facts{};
@@ -81,6 +83,7 @@ Status status_of(Context& context, StatusOptions const& options)
         warn_of_obstacles(context, orchestrated);
     }
     fail_unless_reached(status.snapshot);
+    require_vhosts(context, options.rules.vhosts);
     health::mark_replaced_nodes(status.snapshot, orchestrated);
 
     status.context = settings.context;
@@ -97,7 +100,9 @@ Status status_of(Context& context, StatusOptions const& options)
 base::ExitCode status(Context& context, StatusOptions const& options)
 {
     auto const status = status_of(context, options);
-    warn_of_findings_elsewhere(context, status.findings, "for one vhost, use `rmqha monitor check --only-vhost`");
+    if (options.rules.vhosts.empty()) {
+        warn_of_findings_elsewhere(context, status.findings, "for one vhost, use --only-vhost");
+    }
     context.console.answer(text_of(context, options, status, rules_of(context.settings(), options.rules)));
     if (status.score.state == health::Severity::critical || status.score.value < status.score_min) {
         return base::ExitCode::no;
@@ -134,6 +139,7 @@ void add_monitor_status(Command monitor)
     add_observe(command, options->observe);
     add_silence_option(command, options->rules);
     add_baseline_options(command, options->rules.baseline);
+    add_status_vhosts(command, options->rules);
     add_rule_options(command, options->rules);
     command.set_examples(
         {{"rmqha monitor status", "exits 0 if healthy, 1 if not, 3 if some data is missing"},

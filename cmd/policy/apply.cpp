@@ -182,6 +182,7 @@ void add_file_options(Command sub, PolicyFileOptions& options)
                  "delete policies that are missing from the file, in the vhosts that it covers");
     sub.add_flag("--allow-unknown", options.consent.allow_unknown,
                  "accept keys that rmqha does not know, such as those of plugins");
+    add_only_vhost(sub, options.vhosts, "use only what the file says of this vhost");
     add_accept(sub, options.consent.accepted);
 }
 

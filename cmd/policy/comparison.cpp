@@ -128,6 +128,12 @@ PolicyComparison compare_policies(Context& context, session::Management& api, Po
                           .plan = {},
                           .not_in_file = {},
                           .kept = {}};
+    if (!options.vhosts.empty()) {
+        std::set<std::string> named(made.desired.vhosts.begin(), made.desired.vhosts.end());
+        named.insert(made.desired.missing_vhosts.begin(), made.desired.missing_vhosts.end());
+        report_left_out(context, options.vhosts, named);
+        policy::keep_vhosts(made.desired, options.vhosts.as_set());
+    }
     auto const out_of_scope = [&](auto const& one) {
         return !std::ranges::binary_search(made.desired.vhosts, one.vhost);
     };
@@ -137,7 +143,9 @@ PolicyComparison compare_policies(Context& context, session::Management& api, Po
     for (auto const& change : changes) {
         vhosts.insert(policy::subject(change).vhost);
     }
-    warn_of_other_vhosts(context, vhosts);
+    if (options.vhosts.empty()) {
+        warn_of_other_vhosts(context, vhosts);
+    }
     if (!changes.empty()) {
         auto const rules = policy::get_rules(api);
         policy::refuse_untaken(changes, rules);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cmd/cli/command.hpp"
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/policy/losses.hpp"
 
 #include "policy/desired.hpp"
@@ -18,6 +19,7 @@ struct PolicyFileOptions {
     std::string file;
     bool prune = false;
     PolicyConsent consent;
+    OnlyVhosts vhosts{};
 };
 
 /// A file against what is there.

@@ -1,3 +1,4 @@
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
@@ -20,6 +21,7 @@ using base::ExitCode;
 struct ExplainOptions {
     std::string queue;
     bool all_vhosts = false;
+    OnlyVhosts vhosts;
 };
 
 policy::PolicyQueue get_queue(session::Management& api, std::string const& vhost, std::string const& name)
@@ -69,8 +71,12 @@ ExitCode lint(Context& context, ExplainOptions const& options)
 {
     session::Management api(context, policy::k_policy_time);
     auto const vhost = options.all_vhosts ? std::nullopt : std::optional(context.settings().vhost);
-    policy::Evaluator const evaluator(policy::get_policies(api, vhost), policy::get_rules(api));
-    auto const queues = policy::get_queues(api, vhost);
+    auto policies = policy::get_policies(api, vhost);
+    auto queues = policy::get_queues(api, vhost);
+    require_permissions(context, options.vhosts);
+    options.vhosts.narrow(policies);
+    options.vhosts.narrow(queues);
+    policy::Evaluator const evaluator(std::move(policies), policy::get_rules(api));
     auto const targets = get_targets(context, api, queues, evaluator.policies());
     auto const findings =
         policy::lint(evaluator, queues, targets ? &*targets : nullptr, policy::checkpoint_of(context, api));
@@ -104,7 +110,7 @@ void add_policy_explain(Command policy)
     explaining.set_action(Effect::reads, explain, options);
 
     auto const linting = policy.add_command("lint", "Find likely mistakes in policies");
-    linting.add_flag("--all-vhosts", options->all_vhosts, "check all vhosts that the user may see");
+    add_all_vhosts(linting, options->all_vhosts, options->vhosts, "check");
     linting.set_examples({{"rmqha policy lint --all-vhosts", "exits 1 if there are findings"}});
     linting.set_action(Effect::reads, lint, options);
 }

@@ -1,8 +1,10 @@
+#include "policy/export.hpp"
+
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/policy/commands.hpp"
 
 #include "output/json.hpp"
-#include "policy/export.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -13,13 +15,24 @@ namespace {
 
 using base::ExitCode;
 
-ExitCode write_out(Context& context, bool all_vhosts)
+struct PolicyExportOptions {
+    bool all_vhosts = false;
+    OnlyVhosts vhosts;
+};
+
+ExitCode write_out(Context& context, PolicyExportOptions const& options)
 {
     session::Management api(context, policy::k_policy_time);
     auto const& vhost = context.settings().vhost;
-    policy::Exported exported{.policies = policy::get_policies(api, all_vhosts ? std::nullopt : std::optional(vhost)),
+    policy::Exported exported{.policies =
+                                  policy::get_policies(api, options.all_vhosts ? std::nullopt : std::optional(vhost)),
                               .vhosts = {vhost}};
-    if (all_vhosts) {
+    if (!options.vhosts.empty()) {
+        require_permissions(context, options.vhosts);
+        options.vhosts.narrow(exported.policies);
+        auto const names = options.vhosts.as_set();
+        exported.vhosts.assign(names.begin(), names.end());
+    } else if (options.all_vhosts) {
         exported.vhosts.clear();
         for (auto const& one : api.get(management::path::k_vhosts, management::read_vhosts, "vhosts")) {
             exported.vhosts.push_back(one.name);
@@ -42,12 +55,12 @@ ExitCode write_out(Context& context, bool all_vhosts)
 
 void add_policy_export(Command policy)
 {
-    auto const all_vhosts = std::make_shared<bool>(false);
+    auto const options = std::make_shared<PolicyExportOptions>();
     auto const exporting = policy.add_command("export", "Export policies in the format of apply");
-    exporting.add_flag("--all-vhosts", *all_vhosts, "export all vhosts that the user may see");
+    add_all_vhosts(exporting, options->all_vhosts, options->vhosts, "export");
     exporting.set_examples({{"rmqha policy export --all-vhosts > policies.toml", "keep policies under version control"},
                             {"rmqha policy export --format json", "definitions that RabbitMQ can import"}});
-    exporting.set_action(Effect::reads, write_out, all_vhosts);
+    exporting.set_action(Effect::reads, write_out, options);
 }
 
 } // namespace rmqha::cmd

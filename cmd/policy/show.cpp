@@ -1,4 +1,5 @@
 #include "cmd/cli/lists.hpp"
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
@@ -22,6 +23,7 @@ using policy::PolicyKind;
 struct ShowOptions {
     std::string name;
     bool all_vhosts = false;
+    OnlyVhosts vhosts;
     bool operators = false;
     ListStyle style;
 };
@@ -40,6 +42,8 @@ std::vector<Policy> wanted_policies(Context& context, ShowOptions const& options
     session::Management api(context, policy::k_policy_time);
     auto policies =
         policy::get_policies(api, options.all_vhosts ? std::nullopt : std::optional(context.settings().vhost));
+    require_permissions(context, options.vhosts);
+    options.vhosts.narrow(policies);
     if (options.operators) {
         std::erase_if(policies, [](Policy const& one) { return one.kind == PolicyKind::policy; });
     }
@@ -107,7 +111,7 @@ void add_policy_show(Command policy)
 {
     auto const options = std::make_shared<ShowOptions>();
     auto const listing = policy.add_command("list", "List the policies and operator policies of a vhost");
-    listing.add_flag("--all-vhosts", options->all_vhosts, "include all vhosts that the user may see");
+    add_all_vhosts(listing, options->all_vhosts, options->vhosts, "include");
     listing.add_flag("--operator", options->operators, "show only operator policies");
     add_list_options(listing, options->style, policy_list({}).names());
     listing.set_examples(

@@ -1,4 +1,5 @@
 #include "cmd/cli/lists.hpp"
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/page/parts.hpp"
 #include "cmd/page/policy.hpp"
@@ -32,6 +33,7 @@ struct ListOptions {
     queues::Filter filter;
     std::string pattern;
     bool all_vhosts = false;
+    OnlyVhosts vhosts;
     std::string sort = "name";
     bool reverse = false;
     std::size_t limit = SIZE_MAX;
@@ -318,6 +320,9 @@ base::ExitCode list(Context& context, ListOptions const& options)
     auto& view = listing.view;
     if (!options.all_vhosts) {
         check_visible(context, view);
+    } else if (!options.vhosts.empty()) {
+        require_permissions(context, options.vhosts);
+        std::erase_if(view.queues, [&](Listed const& one) { return !options.vhosts.has(one.queue.vhost); });
     } else if (!view.hidden_vhosts.empty()) {
         context.console.warn(fmt::format("omitted, because this user has no permission there: the queues of {}",
                                          fmt::join(view.hidden_vhosts, ", ")));
@@ -360,7 +365,9 @@ base::ExitCode list(Context& context, ListOptions const& options)
         }
         rows.add(std::move(row));
     }
-    auto const place = filter.vhost ? fmt::format("vhost \"{}\"", *filter.vhost) : "the cluster";
+    auto const place = filter.vhost             ? fmt::format("vhost \"{}\"", *filter.vhost)
+                       : options.vhosts.empty() ? "the cluster"
+                                                : "these vhosts";
     answer_list(context, std::move(rows), {.columns = {}, .no_headers = options.style.no_headers},
                 all > 0        ? fmt::format("none of the {} in {} match", base::counted(all, "queue"), place)
                 : filter.vhost ? fmt::format("there are no queues in {}; --all-vhosts lists those of all", place)
@@ -377,7 +384,7 @@ void add_queue_list(Command queue)
     auto& filter = options->filter;
     sub.add_text("pattern", options->pattern, "PATTERN",
                  "show only queues whose name matches this regular expression, anywhere in the name");
-    sub.add_flag("--all-vhosts", options->all_vhosts, "include all vhosts that the user may see");
+    add_all_vhosts(sub, options->all_vhosts, options->vhosts, "include");
     sub.add_choice("--type", filter.type, {"quorum", "classic", "stream"}, "show only queues of this type");
     sub.add_text("--on-node", filter.node, "NODE", "show only queues with a replica on this node");
     sub.add_flag(

@@ -1,4 +1,5 @@
 #include "cmd/cli/differences.hpp"
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/queue/commands.hpp"
@@ -28,6 +29,7 @@ struct MigrateOptions {
     queues::Choice choice;
     bool plan = false;
     bool all_vhosts = false;
+    OnlyVhosts vhosts;
     bool relaxed = false;
     MigrationWay way;
     std::string version;
@@ -38,12 +40,13 @@ struct MigrateOptions {
 void check(MigrateOptions const& options)
 {
     check_queue_choice(options.choice);
+    std::string const spanning = options.vhosts.empty() ? "--all-vhosts" : "--only-vhost";
     if (options.all_vhosts && !options.choice.names.empty()) {
-        throw base::Error(base::ExitCode::usage, "--all-vhosts: a queue's name belongs to one vhost",
+        throw base::Error(base::ExitCode::usage, spanning + ": a queue's name belongs to one vhost",
                           "Omit the names, or use --pattern.");
     }
     if (options.all_vhosts && !options.plan) {
-        throw base::Error(base::ExitCode::usage, "--all-vhosts: it is for --plan",
+        throw base::Error(base::ExitCode::usage, spanning + ": it is for --plan",
                           "Migrate one vhost at a time, with --vhost: its clients have to be stopped or switched.");
     }
     if (!options.plan && !options.way.in_place && !options.way.elsewhere()) {
@@ -142,7 +145,10 @@ base::ExitCode plan_all_vhosts(Context& context, MigrateOptions const& options)
 {
     MigrationReport report;
     session::Management api(context, policy::k_policy_time);
-    for (auto const& vhost : api.get(management::path::k_vhosts, management::read_vhosts, "vhosts")) {
+    require_permissions(context, options.vhosts);
+    auto vhosts = api.get(management::path::k_vhosts, management::read_vhosts, "vhosts");
+    std::erase_if(vhosts, [&](auto const& one) { return !options.vhosts.has(one.name); });
+    for (auto const& vhost : vhosts) {
         session::OtherSession source(context, {.vhost = vhost.name, .context = ""}, context.stop);
         std::optional<session::OtherSession> target;
         if (options.way.elsewhere()) {
@@ -213,8 +219,7 @@ void add_queue_migrate(Command queue)
     auto const plan = sub.add_flag("--plan", options->plan, "show what each queue needs, and change nothing");
     auto const in_place =
         sub.add_flag("--in-place", way.in_place, "replace each queue under its name; its consumers must be stopped");
-    auto const all_vhosts =
-        sub.add_flag("--all-vhosts", options->all_vhosts, "with --plan: include all vhosts that the user may see");
+    auto const all_vhosts = add_all_vhosts(sub, options->all_vhosts, options->vhosts, "with --plan: include");
     sub.add_text("--to-vhost", way.target.vhost, "VHOST",
                  "declare the quorum queues in this vhost, and move the messages there")
         .excludes(in_place)

@@ -1,9 +1,9 @@
 #include "queues/rebalance.hpp"
 
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/runner.hpp"
-#include "cmd/cli/unused_input.hpp"
 #include "cmd/cli/zones.hpp"
 #include "cmd/queue/commands.hpp"
 
@@ -183,7 +183,7 @@ void add_queue_rebalance(Command queue)
     sub.add_flag("--ignore-zones", options->ignore_zones, "do not spread the leaders over the zones of the nodes");
     sub.set_examples({{"rmqha queue rebalance --dry-run", "show the leaders of each node and how many would move"},
                       {"rmqha queue rebalance --yes", "after a node has come back"}});
-    set_all_vhosts(sub, "the leaders in all vhosts are moved");
+    refuse_only_vhost(sub, "the leaders in all vhosts are moved");
     sub.set_action(Effect::plans, rebalance, options);
 }
 

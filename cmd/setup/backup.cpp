@@ -1,3 +1,4 @@
+#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/unused_input.hpp"
 #include "cmd/setup/applying.hpp"
@@ -177,7 +178,7 @@ void add_setup_backup(Command setup)
     restored.set_examples(
         {{"rmqha setup restore backup.json --dry-run", "what would be created, and what a newer version changes"},
          {"rmqha setup restore backup.json --quorum", "move to RabbitMQ 4 with replicated queues"}});
-    set_all_vhosts(restored, "all vhosts of the backup are restored");
+    refuse_only_vhost(restored, "all vhosts of the backup are restored");
     restored.set_action(Effect::plans, restore, restoring);
 }
 

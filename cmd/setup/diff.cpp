@@ -23,7 +23,7 @@ struct DiffOptions {
     std::string before;
     std::string after;
     SetupSource source;
-    std::vector<std::string> vhosts;
+    OnlyVhosts vhosts;
 };
 
 /// Names of contexts may have dots.
@@ -55,6 +55,22 @@ setup::DiffSide read_side(Context& context, DiffOptions const& options, std::str
     return std::move(state.setup);
 }
 
+/// The contexts that are compared count, and not the one in force.
+std::set<std::string> compared_vhosts(Context& context, DiffOptions const& options)
+{
+    if (context.is_typed("--only-vhost") || options.vhosts.names != context.settings().only_vhosts) {
+        return options.vhosts.as_set();
+    }
+    std::set<std::string> vhosts;
+    for (auto const& name : {options.before, options.after}) {
+        if (!is_file(name)) {
+            auto const only = session::OtherCluster(context, name).settings().only_vhosts;
+            vhosts.insert(only.begin(), only.end());
+        }
+    }
+    return vhosts;
+}
+
 ExitCode diff(Context& context, DiffOptions const& options)
 {
     std::vector<std::string> notes;
@@ -62,8 +78,7 @@ ExitCode diff(Context& context, DiffOptions const& options)
     auto before = read_side(context, options, options.before, notes, unused);
     auto after = read_side(context, options, options.after, notes, unused);
     warn_of_unused_variables(context, unused);
-    auto const compared =
-        setup::diff_of(std::move(before), std::move(after), {options.vhosts.begin(), options.vhosts.end()});
+    auto const compared = setup::diff_of(std::move(before), std::move(after), compared_vhosts(context, options));
     if (context.wants_table()) {
         std::ranges::for_each(notes, [&](auto const& note) { context.console.answer_line("note: " + note); });
         context.console.answer(setup_diff_page(compared, options.before, options.after));
@@ -84,7 +99,7 @@ void add_setup_diff(Command setup)
     diffing.add_text("after", options->after, "B", "file or context; a value that differs is shown as \"in A -> in B\"")
         .required();
     add_variable_options(diffing, options->source);
-    add_only_vhost(diffing, options->vhosts, "compared");
+    add_setup_vhosts(diffing, options->vhosts, "compared");
     diffing.set_examples({{"rmqha setup diff staging production", "exits 1 if the two clusters differ"},
                           {"rmqha setup diff yesterday.toml production", "what has changed since"}});
     diffing.set_action(Effect::reads, diff, options);

@@ -29,7 +29,7 @@ namespace {
 
 struct ExportOptions {
     std::string file;
-    std::vector<std::string> vhosts;
+    OnlyVhosts vhosts;
     bool no_passwords = false;
     std::string graph;
 };
@@ -37,12 +37,12 @@ struct ExportOptions {
 std::string graph_text(Context& context, ExportOptions const& options)
 {
     constexpr std::size_t k_mermaid_edges = 500; // its default maxEdges
-    if (options.vhosts.size() > 1) {
+    if (options.vhosts.names.size() > 1) {
         throw base::Error(base::ExitCode::usage, "--graph: draws one vhost", "Name it with --vhost.");
     }
     session::Management api(context, setup::k_setup_time);
     topology::Model const model(
-        topology::get_topology(api, options.vhosts.empty() ? context.settings().vhost : options.vhosts.front()));
+        topology::get_topology(api, options.vhosts.empty() ? context.settings().vhost : options.vhosts.names.front()));
     auto const shovels = setup::read_drawn_shovels(api.get(flow::k_shovel_parameters_path),
                                                    flow::addresses_of(context.settings().nodes));
     auto const* const problem = management::problem_of(shovels);
@@ -64,7 +64,7 @@ setup::Exported exported_definitions(Context& context, ExportOptions const& opti
     auto const user = api.get(management::path::k_whoami, management::read_whoami, "login");
     auto state = setup::get_visible_setup(api, user, std::nullopt, policy::checkpoint_of(context, api));
     auto const visible = vhosts_of(state.setup);
-    std::set const vhosts(options.vhosts.begin(), options.vhosts.end());
+    auto const vhosts = options.vhosts.as_set();
     setup::require_visible(vhosts, state.setup);
     setup::require_vhosts(vhosts, visible);
     if (!vhosts.empty() || state.tenant) {
@@ -112,7 +112,7 @@ base::ExitCode write_out(Context& context, ExportOptions const& options)
         throw base::Error(base::ExitCode::usage, fmt::format("{}: YAML is not supported", options.file),
                           "Choose a name that ends in .toml or .json.");
     }
-    if (!options.vhosts.empty() && std::ranges::count(options.vhosts, context.settings().vhost) == 0) {
+    if (!options.vhosts.has(context.settings().vhost)) {
         warn_if_typed(context, "--vhost", "--only-vhost names the vhosts");
     }
     auto const ending = std::filesystem::path(options.file).extension().string();
@@ -149,7 +149,8 @@ void add_setup_export(Command setup)
         setup.add_command("export", "Write the cluster's definitions in the format that apply reads, or draw a vhost");
     exporting.add_text("file", options->file, "FILE",
                        "file to write or replace: TOML (*.toml) or definitions (default: standard output)");
-    add_only_vhost(exporting, options->vhosts, "exported", &options->graph);
+    add_setup_vhosts(exporting, options->vhosts, "exported",
+                     [&graph = options->graph](Context&) { return graph.empty(); });
     exporting.add_flag("--no-passwords", options->no_passwords,
                        "leave out the users' password hashes; passwords in shovels and upstreams are never exported");
     exporting.add_choice("--graph", options->graph, {"dot", "mermaid"},

@@ -14,6 +14,7 @@
 #include "policy/requests.hpp"
 #include "queues/choice.hpp"
 #include "session/management.hpp"
+#include "setup/form.hpp"
 #include "setup/selector.hpp"
 #include "setup/state.hpp"
 #include "setup/tenant.hpp"
@@ -33,6 +34,7 @@ struct ListingOptions {
     std::optional<std::string> name;
     std::vector<std::string> conditions;
     ListStyle style;
+    OnlyVhosts vhosts;
 };
 
 /// As `setup set` takes it.
@@ -162,7 +164,8 @@ void add_hidden_vhosts(Context& context, session::Management& api, setup::Select
     }
 }
 
-std::vector<Entry> object_entries(Context& context, session::Management& api, setup::Selector const& selector)
+std::vector<Entry> object_entries(Context& context, session::Management& api, setup::Selector const& selector,
+                                  OnlyVhosts const& only)
 {
     auto const user = api.get(management::path::k_whoami, management::read_whoami, "user");
     auto const kind = selector.kind.kind;
@@ -178,8 +181,8 @@ std::vector<Entry> object_entries(Context& context, session::Management& api, se
     setup::require_tag(may_read(user, kind), fmt::format("listing {}s", selector.kind.word), kind);
     auto state = setup::get_visible_setup(api, user, std::nullopt, [] {});
     auto const vhosts = vhosts_of(state.setup);
-    auto const chosen = selector.vhost ? std::set{*selector.vhost} : vhosts;
-    if (selector.vhost && kind != setup::Kind::global_parameter) {
+    auto const chosen = selector.vhost ? std::set{*selector.vhost} : only.empty() ? vhosts : only.as_set();
+    if ((selector.vhost || !only.empty()) && kind != setup::Kind::global_parameter) {
         setup::require_visible(chosen, state.setup);
         setup::require_vhosts(chosen, vhosts);
     } else if (state.tenant && user.may_monitor()) {
@@ -229,14 +232,19 @@ base::ExitCode list_objects(Context& context, ListingOptions const& options)
         throw base::Error(base::ExitCode::usage, "links can only be chosen by their upstream's name and --vhost");
     }
     selector.assignments = setup::parse_assignments(selector.kind, conditions);
-    if (is_vhost_given(context)) {
+    if (options.vhosts.empty() && is_vhost_given(context)) {
         selector.vhost = context.settings().vhost;
     }
     if (selector.kind.kind == setup::Kind::user || selector.kind.kind == setup::Kind::global_parameter) {
         warn_of_unused_vhost(context, "users and global parameters belong to the whole cluster");
+        warn_if_typed(context, "--only-vhost", "users and global parameters belong to the whole cluster");
     }
     session::Management api(context, setup::k_setup_time);
-    auto const entries = of_links ? link_entries(api, selector) : object_entries(context, api, selector);
+    auto entries = of_links ? link_entries(api, selector) : object_entries(context, api, selector, options.vhosts);
+    if (std::string const key(setup::form_of(selector.kind.kind).vhost); !key.empty()) {
+        require_vhosts(context, options.vhosts);
+        std::erase_if(entries, [&](Entry const& one) { return !options.vhosts.has(one.at(key).get<std::string>()); });
+    }
     if (context.format() == output::Format::ndjson) {
         for (auto const& entry : entries) {
             answer_json(context, entry);
@@ -263,6 +271,7 @@ void add_setup_list(Command setup)
     listing.add_text("name", options->name, "NAME", k_object_name_help);
     listing.add_text("fields", options->conditions, "KEY=VALUE",
                      "list only objects with this value, which may be \"\"");
+    add_only_vhost(listing, options->vhosts, "list only the objects of this vhost", std::not_fn(is_vhost_given));
     add_list_options(listing, options->style, {});
     listing.set_examples({{"rmqha setup list users", "with their tags and limits"},
                           {"rmqha setup list permissions shop", "those of one user, in all vhosts"},

@@ -21,6 +21,7 @@ struct PlanRequest {
     SetupSource source;
     setup::PlanOptions planning;
     Accepted accepted;
+    OnlyVhosts vhosts;
 };
 
 setup::Setup read_files(Context& context, SetupSource const& source)
@@ -62,9 +63,20 @@ void warn_of_doubts(Context& context, SetupRun const& run)
 
 SetupRun prepare(Context& context, session::Management& api, setup::Setup const& files, PlanRequest const& request)
 {
+    if (request.planning.prune_cluster && !request.vhosts.empty()) {
+        throw base::Error(ExitCode::usage, "--prune-cluster: reaches beyond the vhosts of --only-vhost or only_vhost",
+                          "Use --prune.");
+    }
     auto run = begin_run(context, api, request.planning);
     run.notes = files.commands;
     auto desired = setup::desired_of(context, files, run.actual, setup::Listing::partial);
+    if (!request.vhosts.empty()) {
+        std::set<std::string> named(desired.policies.vhosts.begin(), desired.policies.vhosts.end());
+        std::ranges::transform(desired.objects, std::inserter(named, named.end()),
+                               [](auto const& one) { return one.id.vhost; });
+        report_left_out(context, request.vhosts, named);
+        setup::keep_vhosts(desired, request.vhosts.as_set());
+    }
     add_creator_permissions(desired, run);
     run.compared = setup::compare_with_cluster(context, api, std::move(desired), run.actual, run.options);
     warn_of_doubts(context, run);
@@ -88,7 +100,9 @@ SetupRun prepare(Context& context, session::Management& api, setup::Setup const&
     for (auto const& change : run.compared.policies.changes) {
         vhosts.insert(policy::subject(change).vhost);
     }
-    warn_of_other_vhosts(context, vhosts);
+    if (request.vhosts.empty()) {
+        warn_of_other_vhosts(context, vhosts);
+    }
     return run;
 }
 
@@ -119,6 +133,7 @@ void add_plan_options(Command command, PlanRequest& request)
         .add_text("--to-vhost", request.source.to_vhost, "VHOST",
                   "apply the definitions of one vhost to this other one, such as to clone it")
         .refuse_empty();
+    add_only_vhost(command, request.vhosts, "use only what the files say of this vhost");
     command.add_flag("--prune", request.planning.prune,
                      "delete objects missing from the files (only in their vhosts, and of the kinds they define)");
     command.add_flag("--prune-cluster", request.planning.prune_cluster,

@@ -129,15 +129,12 @@ void add_variable_options(Command command, SetupSource& source)
                      "accept policy keys that rmqha does not know, such as those of plugins");
 }
 
-void add_only_vhost(Command command, std::vector<std::string>& vhosts, std::string const& verb,
-                    std::string const* graph)
+void add_setup_vhosts(Command command, OnlyVhosts& vhosts, std::string const& verb,
+                      std::function<bool(Context&)> const& spans_vhosts)
 {
-    command
-        .add_text("--only-vhost", vhosts, "VHOST",
-                  "only this vhost, without users and global parameters; repeat for more")
-        .refuse_empty();
-    command.add_check([&vhosts, verb, graph](Context& context) {
-        if (vhosts.empty() && (graph == nullptr || graph->empty())) {
+    add_only_vhost(command, vhosts, "only this vhost, without users and global parameters", spans_vhosts);
+    command.add_check([&vhosts, verb, spans_vhosts](Context& context) {
+        if (vhosts.empty() && (!spans_vhosts || spans_vhosts(context))) {
             warn_of_unused_vhost(context,
                                  fmt::format("all vhosts and users are {}; for one vhost, use --only-vhost", verb));
         }

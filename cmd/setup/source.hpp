@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cmd/cli/command.hpp"
+#include "cmd/cli/only_vhosts.hpp"
 
 #include "setup/setup.hpp"
 
@@ -22,9 +23,10 @@ struct SetupSource {
 /// --set, --set-file and --allow-unknown.
 void add_variable_options(Command command, SetupSource& source);
 
-/// --only-vhost, and the warning that --vhost is not that. `verb`: "exported". No warning once `graph` is set.
-void add_only_vhost(Command command, std::vector<std::string>& vhosts, std::string const& verb,
-                    std::string const* graph = nullptr);
+/// --only-vhost, and the warning that --vhost is not that. `verb`: "exported". For `spans_vhosts`, see
+/// add_only_vhost().
+void add_setup_vhosts(Command command, OnlyVhosts& vhosts, std::string const& verb,
+                      std::function<bool(Context&)> const& spans_vhosts = {});
 
 /// Replaces each password_file, password_command and password_variable by the password that it gives.
 void find_passwords(Context& context, setup::Setup& state);

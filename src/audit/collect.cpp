@@ -1,10 +1,10 @@
 #include "audit/collect.hpp"
 
 #include "audit/judging.hpp"
-
 #include "health/asker.hpp"
 #include "health/hidden_vhosts.hpp"
 #include "health/members.hpp"
+#include "health/scope.hpp"
 #include "management/fields.hpp"
 #include "management/request.hpp"
 #include "topology/collect.hpp"
@@ -222,6 +222,22 @@ Facts collect(health::CollectOptions options, http::Transport& transport, base::
                                                {.version = facts.version, .vhost = {}, .policies = *policies});
     }
     return facts;
+}
+
+void narrow(Facts& facts, std::set<std::string> const& vhosts)
+{
+    auto const keep = [&vhosts](auto& answer) {
+        if (auto* const items = std::get_if<0>(&answer)) {
+            std::erase_if(*items, [&](auto const& one) { return !vhosts.contains(one.vhost); });
+        }
+    };
+    keep(facts.queues);
+    keep(facts.policies);
+    keep(facts.consumers);
+    keep(facts.transient_bindings);
+    keep(facts.transient_messages);
+    health::narrow(facts.snapshot, {.vhosts = vhosts});
+    facts.hidden_vhosts = std::set<std::string>{};
 }
 
 } // namespace rmqha::audit

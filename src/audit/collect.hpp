@@ -12,4 +12,7 @@ namespace rmqha::audit {
 /// the caller. Throws as health::collect() does.
 Facts collect(health::CollectOptions options, http::Transport& transport, base::Stop const& stop);
 
+/// Removes what is in other vhosts than these, which the user must be known to see. Pure.
+void narrow(Facts& facts, std::set<std::string> const& vhosts);
+
 } // namespace rmqha::audit

@@ -84,7 +84,7 @@ public:
                 refuse_key(
                     node, key.str(),
                     "Allowed in a context: the connection options, nodes, thresholds, silence, baseline, queues, "
-                    "runner and tables for commands.",
+                    "read_only, only_vhost, runner and tables for commands.",
                     known);
             }
         }

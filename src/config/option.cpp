@@ -92,6 +92,7 @@ std::vector<Option> const& threshold_options()
         {"baseline", "FILE", "warnings that monitor check, status, watch, serve and audit count as known", group, text},
         {"read_only", "", "refuse every command that would change the cluster, its messages or its hosts", group,
          toggle},
+        {"only_vhost", "VHOST", "limit the commands that span vhosts to these", group, text, true},
     };
     return table;
 }

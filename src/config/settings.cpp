@@ -287,6 +287,12 @@ Settings resolve(std::vector<Source> const& sources)
     if (auto const* const baseline = merged.find("baseline")) {
         settings.baseline = with_home(baseline->text());
     }
+    if (auto const* const only = merged.find("only_vhost")) {
+        settings.only_vhosts = only->texts;
+        if (only->texts.size() == 1 && merged.find("vhost") == nullptr) {
+            settings.vhost = only->text();
+        }
+    }
     for (auto const& source : sources) {
         if (auto const said = source.values.find("read_only"); said != source.values.end()) { // no variable lifts it
             settings.read_only |= Value{said->second, place(source, said->first), source.kind}.toggle();

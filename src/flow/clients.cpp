@@ -141,6 +141,7 @@ std::vector<Client> chosen_clients(std::vector<Client> const& clients, ClientCho
         }
         if ((choice.names.empty() || named.contains(client.connection.name)) &&
             (choice.user.empty() || client.connection.user == choice.user) &&
+            (choice.vhosts.empty() || choice.vhosts.contains(client.connection.vhost)) &&
             (!choice.queue || consumes(client, *choice.queue)) &&
             (!choice.idle_for || (client.activity.idle && *client.activity.idle >= *choice.idle_for))) {
             chosen.push_back(client);

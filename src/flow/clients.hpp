@@ -44,6 +44,7 @@ struct ClientChoice {
     std::optional<QueueKey> queue{};                     ///< it consumes from this one
     std::optional<std::chrono::milliseconds> idle_for{}; ///< it is known to have been idle for so long
     bool if_exists = false;                              ///< a name that nothing has is no error
+    std::set<std::string> vhosts{};                      ///< it is in one of these; empty: in any
 
     bool empty() const { return names.empty() && user.empty() && !queue && !idle_for; }
 };

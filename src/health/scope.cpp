@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "flow/collect.hpp"
+#include "health/checks.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -46,9 +47,15 @@ void narrow(Snapshot& snapshot, Scope const& scope)
             std::erase_if(*node.stopped_vhosts, is_other);
         }
     }
-    // Who sees one queue of a vhost sees all of them.
+    if (snapshot.policies) {
+        std::erase_if(*snapshot.policies, [&](management::Policy const& one) { return is_other(one.vhost); });
+    }
+    bool const has_logged_in = std::ranges::any_of(
+        snapshot.nodes, [](Node const& one) { return one.amqp.outcome == Asked::Outcome::answered; });
+    // Who sees one queue of a vhost, or may log in there, sees all of them.
     bool const sees_all = snapshot.queues && std::ranges::all_of(scope.vhosts, [&](std::string const& vhost) {
                               return std::ranges::count(*snapshot.queues, vhost, &Queue::vhost) > 0 ||
+                                     (has_logged_in && vhost == scope.login_vhost) ||
                                      (!snapshot.hidden_vhosts.empty() && !snapshot.hidden_vhosts.contains(vhost));
                           });
     std::erase_if(snapshot.hidden_vhosts, is_other);
@@ -70,6 +77,16 @@ void narrow(Snapshot& snapshot, Scope const& scope)
     }
     if (snapshot.clients) { // its count of acknowledgements is that of the whole cluster
         snapshot.clients->totals.has_rates = false;
+    }
+}
+
+void narrow_status(Snapshot& snapshot, Scope const& scope)
+{
+    narrow(snapshot, scope);
+    auto const codes = codes_of(chosen_checks(default_checks(scope)));
+    auto const matters = [&codes](std::string const& code) { return codes.contains(code); };
+    for (auto& gap : snapshot.gaps) {
+        gap.skipped = gap.skipped || (!matters(gap.code) && std::ranges::none_of(gap.also, matters));
     }
 }
 

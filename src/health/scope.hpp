@@ -14,6 +14,7 @@ struct Scope {
     std::set<std::string> vhosts{};
     std::set<std::string> queues{};
     std::optional<policy::Pattern> pattern{};
+    std::string login_vhost{}; ///< where the snapshot logs in
 
     bool is_of_queues() const { return !queues.empty() || pattern; }
     bool has(std::string const& vhost, std::string const& queue) const;
@@ -24,6 +25,9 @@ std::vector<std::string> default_checks(Scope const& scope);
 
 /// Removes what is about other queues and vhosts.
 void narrow(Snapshot& snapshot, Scope const& scope);
+
+/// The same for who shows all findings: what could not be asked beyond default_checks() counts as skipped.
+void narrow_status(Snapshot& snapshot, Scope const& scope);
 
 /// Of a narrowed snapshot. Throws Error(no) if it has a list of queues without a named one, or without a match: a typo
 /// must not be OK.

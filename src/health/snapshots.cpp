@@ -9,6 +9,7 @@
 #include "health/findings.hpp"
 #include "health/log_findings.hpp"
 #include "health/members.hpp"
+#include "health/scope.hpp"
 #include "health/unreached.hpp"
 #include "management/users.hpp"
 #include "output/console.hpp"
@@ -102,7 +103,8 @@ Snapshots::Snapshots(session::Session& session, SnapshotOptions const& options)
       m_transport(session.network.make_transport()),
       m_names(options.names),
       m_certificates(options.certificates),
-      m_supervisors(options.supervisors)
+      m_supervisors(options.supervisors),
+      m_vhosts(options.vhosts)
 {
     if (options.flow) {
         m_flow.emplace(*options.flow);
@@ -145,6 +147,9 @@ Snapshot Snapshots::take(base::TimePoint deadline)
         Asker asker(for_flow->nodes, m_collecting, *m_transport, m_stop);
         snapshot.usage =
             std::make_shared<usage::Facts>(usage::collect([&](auto const& paths) { return asker.ask(paths); }, nodes));
+    }
+    if (!m_vhosts.empty()) {
+        narrow_status(snapshot, {.vhosts = m_vhosts, .login_vhost = m_session.settings().vhost});
     }
     snapshot.took = m_session.clock.now() - start;
     remember_names(m_names, snapshot);

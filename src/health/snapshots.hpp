@@ -33,6 +33,7 @@ struct SnapshotOptions {
     bool certificates = false; ///< shake hands with the TLS listeners
     std::optional<LogSource> logs{}; ///< for take_snapshot(): read their last minutes
     Supervisors supervisors = Supervisors::none; ///< whom to ask for readiness and memory limits
+    std::set<std::string> vhosts{};              ///< see narrow_status(); empty: all
 };
 
 /// Kept back from a command's deadline for judging and showing what came.
@@ -66,6 +67,7 @@ private:
     std::optional<config::Levels> m_memory_max; ///< from which on its causes are asked for
     bool m_certificates;
     Supervisors m_supervisors;
+    std::set<std::string> m_vhosts;
 };
 
 /// One picture, a little before the command's deadline. Throws as Snapshots does.

@@ -69,17 +69,35 @@ std::vector<Listed> chosen_queues(session::Session& session, View const& view, C
     return chosen;
 }
 
-void require_vhost(session::Session& session, std::string const& vhost)
+namespace {
+
+/// Whether the user is known to have no permission there. Throws NotFound if there is no such vhost.
+bool is_hidden_vhost(session::Session& session, std::string const& vhost)
 {
     constexpr base::milliseconds k_vhost_time = std::chrono::seconds(5);
     if (!management::has_address(vhost)) {
-        return;
+        return false;
     }
     session::Management api(session, session.clock.now() + k_vhost_time);
     auto const problem = management::problem_in(api.get(management::names_path("exchanges", vhost, "amq.direct")));
     if (problem && problem->kind == management::Problem::Kind::not_supported) {
         throw base::NotFound(base::ExitCode::no, fmt::format(R"(no such vhost "{}")", vhost),
                              "Check its spelling; names are case-sensitive.");
+    }
+    return problem && problem->kind == management::Problem::Kind::permission;
+}
+
+} // namespace
+
+void require_vhost(session::Session& session, std::string const& vhost)
+{
+    is_hidden_vhost(session, vhost);
+}
+
+void require_permission(session::Session& session, std::string const& vhost)
+{
+    if (is_hidden_vhost(session, vhost)) {
+        base::fail(base::ExitCode::denied, R"(vhost "{}": this user has no permission in it)", vhost);
     }
 }
 

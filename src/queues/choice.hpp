@@ -25,6 +25,8 @@ std::vector<Listed> chosen_queues(session::Session& session, View const& view, C
 
 /// For a vhost in which no queue was listed. Throws base::NotFound if the broker says that it does not exist.
 void require_vhost(session::Session& session, std::string const& vhost);
+/// The same, and Error(denied) if the user has no permission in it.
+void require_permission(session::Session& session, std::string const& vhost);
 
 /// Removes the buffers and copies of a standby, unless they were chosen by name. Returns how many.
 std::size_t skip_site_queues(std::vector<Listed>& chosen, Choice const& choice);

@@ -6,7 +6,8 @@
 namespace rmqha::recording {
 
 Moments::Moments(session::Session& session, Options const& options)
-    : m_session(session), m_snapshots(session, {.queues = options.queues, .operator_policies = true})
+    : m_session(session),
+      m_snapshots(session, {.queues = options.queues, .operator_policies = true, .vhosts = options.vhosts})
 {
 }
 

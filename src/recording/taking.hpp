@@ -16,6 +16,7 @@ class Moments {
 public:
     struct Options {
         bool queues = true;
+        std::set<std::string> vhosts{}; ///< empty: all
     };
     Moments(session::Session& session, Options const& options);
 

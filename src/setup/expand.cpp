@@ -138,7 +138,14 @@ void require_vhosts(std::set<std::string> const& wanted, std::set<std::string> c
 void keep_vhosts(Desired& state, std::set<std::string> const& vhosts)
 {
     std::erase_if(state.objects, [&](Object const& one) { return !vhosts.contains(one.id.vhost); });
-    std::erase_if(state.policies.policies, [&](policy::Policy const& one) { return !vhosts.contains(one.vhost); });
+    policy::keep_vhosts(state.policies, vhosts);
+    auto const is_other = [&](std::string const& vhost) { return !vhosts.contains(vhost); };
+    std::erase_if(state.vhosts, is_other);
+    std::erase_if(state.pruned_policies, is_other);
+    std::erase_if(state.places, [&](auto const& place) { return is_other(place.second); });
+    for (auto const kind : {Kind::vhost, Kind::user, Kind::global_parameter}) {
+        state.kinds.erase(kind);
+    }
     state.is_partial = true;
 }
 

@@ -82,7 +82,7 @@ void resolve_queue_types(Desired& state);
 /// Throws Error(no) for one of `wanted` that is not among `known`.
 void require_vhosts(std::set<std::string> const& wanted, std::set<std::string> const& known);
 
-/// Removes what is in other vhosts than these, and users and global parameters.
+/// Removes what is in other vhosts than these, and users and global parameters. Nothing else is pruned then.
 void keep_vhosts(Desired& state, std::set<std::string> const& vhosts);
 
 /// Those that are objects of it.

@@ -180,6 +180,10 @@ class Vhost:
         self.cluster.api("PUT", f"vhosts/{self.path}", metadata)
         self.permit()
 
+    def forget_client(self):
+        """After the broker has closed its connection."""
+        self._client = None
+
     def permit(self):
         self.cluster.api("PUT", f"permissions/{self.path}/{self.cluster.user}", ALL_PERMISSIONS)
 

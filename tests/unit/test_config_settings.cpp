@@ -170,7 +170,8 @@ TEST_CASE("every option of the table is honoured, and the stronger of two source
                                                   "token_audience",
                                                   "token_cacert", // test_tunnel, test_login
                                                   "silence",      // test_looking.py
-                                                  "read_only"};   // below
+                                                  "read_only",
+                                                  "only_vhost"}; // below
             bool const is_elsewhere = elsewhere.contains(option.name);
             CHECK((tested || is_elsewhere || option.name == "key")); // below: a key needs its certificate
         }
@@ -184,6 +185,16 @@ TEST_CASE("no stronger source lifts read_only", "[config]")
     CHECK(resolve({variables(off), file(on)}).read_only);
     CHECK(resolve({variables(on), file(off)}).read_only);
     CHECK_FALSE(resolve({file(off)}).read_only);
+}
+
+TEST_CASE("a single only_vhost is also the default vhost", "[config]")
+{
+    Values const one{{"only_vhost", {"shop"}}};
+    CHECK(resolve({file(one)}).vhost == "shop");
+    CHECK(resolve({flags({{"vhost", {"test"}}}), file(one)}).vhost == "test");
+    auto const two = resolve({file({{"only_vhost", {"shop", "test"}}})});
+    CHECK(two.vhost == "/");
+    CHECK(two.only_vhosts == std::vector<std::string>{"shop", "test"});
 }
 
 TEST_CASE("a client key is used with its certificate and refused without", "[config]")

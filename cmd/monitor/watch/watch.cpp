@@ -93,7 +93,8 @@ public:
                                 .clients = options.rules.defaults.clients,
                                 .end_to_end = options.rules.end_to_end,
                                 .flow = followed_flow(context.settings(), options.rules, !options.no_queues),
-                                .supervisors = health::Supervisors::all}),
+                                .supervisors = health::Supervisors::all,
+                                .vhosts = options.rules.vhosts.as_set()}),
           m_history(context.settings().context, rules_of(context.settings(), options.rules),
                     checks_of({}, options.rules))
     {
@@ -185,6 +186,7 @@ ExitCode watch(Context& context, WatchOptions const& options)
         throw Error(ExitCode::usage, "monitor watch: " + *why,
                     "It needs a terminal. For scripts, use monitor status --format ndjson, or monitor record.");
     }
+    require_vhosts(context, options.rules.vhosts);
     Handover handover;
     CollectingThread collector(context, options, handover);
     // Goes first, so that the terminal is given back before anybody waits for the collector.
@@ -205,6 +207,7 @@ void add_monitor_watch(Command monitor)
     command.add_duration("--interval", options->interval, "time between checks (default 2s, at least 1s)");
     command.add_flag("--no-queues", options->no_queues, "do not check queues");
     add_baseline_options(command, options->rules.baseline);
+    add_status_vhosts(command, options->rules);
     add_rule_options(command, options->rules);
     command.set_examples({{"rmqha monitor watch", "press q to quit, ? for all keys"},
                           {"rmqha monitor watch --interval 10s --no-queues", "reduce the load on a busy cluster"}});

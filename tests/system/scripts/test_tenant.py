@@ -119,3 +119,19 @@ def test_a_shovel_into_a_deleted_queue(cluster, vhost):
     wait_until("it runs", lambda: [one for one in cluster.api("GET", f"shovels/{vhost.path}") if one["state"] == "running"])
     assert "delivers to it" in vhost.rmqha("queue delete to --dry-run").flat
     assert "not checked whether a shovel" in vhost.login("management")("queue delete to --dry-run").flat
+
+
+def test_check_one_queue(vhost, neighbour):
+    fill(vhost, "deep", 30)
+    fill(vhost, "calm", 0)
+    check = "monitor check --queue-backlog-max 10,20"
+    assert '"deep"' in vhost.rmqha(check, "--queue", "deep", exits=2).out
+    vhost.rmqha(check, "--queue", "calm")
+    vhost.rmqha(check, "--only-vhost", neighbour.name, exits=3)
+
+
+def test_a_healthy_vhost_is_ok_even_without_queues(vhost, neighbour):
+    for command in ("check", "status"):
+        vhost.rmqha("monitor", command, "--only-vhost", vhost.name)
+    for line in ("queue list", "policy list", "setup export", "monitor audit"):
+        vhost.rmqha(line, "--only-vhost", neighbour.name, exits=77)
