@@ -123,7 +123,11 @@ Findings prefetch_unlimited(Facts const& facts)
 {
     constexpr auto* k_code = "AUDIT-PREFETCH";
     if (auto const* const problem = problem_of(facts.consumers)) {
-        return {not_told(k_code, "consumers", *problem)};
+        auto const& queues = facts.snapshot.queues;
+        auto const is_short = [&](health::Queue const& one) { return one.messages && *one.messages <= facts.deep; };
+        bool const is_moot =
+            problem->kind == management::Problem::Kind::permission && queues && std::ranges::all_of(*queues, is_short);
+        return is_moot ? Findings{} : Findings{not_told(k_code, "consumers", *problem)};
     }
     if (auto const* const problem = problem_of(facts.channels)) {
         return {not_told(k_code, "channels", *problem)};

@@ -67,10 +67,14 @@ bool mirrors(management::Policy const& policy)
 Findings ha_mode_all(Facts const& facts)
 {
     constexpr auto* k_code = "AUDIT-HA-ALL";
-    auto const* const problem = problem_of(facts.policies);
-    if (problem != nullptr || problem_of(facts.members) != nullptr) {
-        return {not_told(k_code, problem != nullptr ? "policies" : "the number of nodes",
-                         problem != nullptr ? *problem : *problem_of(facts.members))};
+    if (auto const* const problem = problem_of(facts.policies)) {
+        return {not_told(k_code, "policies", *problem)};
+    }
+    if (std::ranges::none_of(*value_of(facts.policies), [](auto const& one) { return one.ha_mode == "all"; })) {
+        return {};
+    }
+    if (auto const* const problem = problem_of(facts.members)) {
+        return {not_told(k_code, "the number of nodes", *problem)};
     }
     auto const members = *value_of(facts.members);
     auto const* const mirroring = value_of(facts.mirroring);
@@ -86,9 +90,6 @@ Findings ha_mode_all(Facts const& facts)
                 remedy = with_two_copies(policy);
             }
         }
-    }
-    if (seen.empty()) {
-        return {};
     }
     return {seen.finding(k_code, Severity::warning,
                          fmt::format("ha-mode all on {} nodes: each publish waits for {} mirrors, and a node that "

@@ -52,6 +52,7 @@ TEST_CASE("what could not be asked is UNKNOWN in every rule that judges by it, w
     facts.connections = problem;
     facts.consumers = problem;
     facts.channels = problem;
+    facts.snapshot.queues->front().messages = facts.deep + 1; // else its consumers do not matter
     auto const findings = audit::findings_of(facts, audit::rules());
     for (auto const* const code :
          {"AUDIT-SINGLE-NODE", "AUDIT-NODES-EVEN", "AUDIT-HA-ALL", "AUDIT-MIRRORING-REMOVED", "AUDIT-POLICY-KEYS",

@@ -133,5 +133,6 @@ def test_check_one_queue(vhost, neighbour):
 def test_a_healthy_vhost_is_ok_even_without_queues(vhost, neighbour):
     for command in ("check", "status"):
         vhost.rmqha("monitor", command, "--only-vhost", vhost.name)
+    vhost.rmqha("monitor audit --skip AUDIT-POLICY-LINT --only-vhost", vhost.name)  # the provider's policy matches nothing
     for line in ("queue list", "policy list", "setup export", "monitor audit"):
         vhost.rmqha(line, "--only-vhost", neighbour.name, exits=77)
