@@ -69,7 +69,8 @@ TRAFFIC is the bytes in both directions since the client connected. Among more t
 
 Shows the connections, asks, closes them, and waits until the broker no longer lists them (*--deadline*, 1m). Without a
 terminal it needs *--yes*; with *--dry-run* it closes nothing. Closing the connections of other users needs the tag
-_administrator_.
+_administrator_. A user without the tag _monitoring_ sees only its own: unless *--of-user* names that user, the exit code is 77 if
+none matches, also with *--if-exists*, and 3 if others may have stayed open.
 
 The broker requeues all unacknowledged messages, so work that was in progress may be done twice. In a quorum queue this
 counts as a delivery, and a message that is at its delivery limit is dead-lettered or dropped. Most clients reconnect by

@@ -42,6 +42,11 @@ flow::ClientChoice choice_of(Context& context, ClientChoiceOptions const& option
     return choice;
 }
 
+bool sees_all(management::Whoami const& user, flow::ClientChoice const& choice)
+{
+    return user.may_monitor() || choice.user == user.name;
+}
+
 std::vector<flow::Client> read_clients(Context& context, session::Management& api, flow::ClientChoice const& choice,
                                        bool needs_idle_times)
 {

@@ -3,6 +3,7 @@
 #include "cmd/client/commands.hpp"
 #include "cmd/page/losses.hpp"
 
+#include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/phrases.hpp"
 #include "output/json.hpp"
@@ -119,6 +120,34 @@ std::vector<flow::Client> clients_to_close(Context& context, session::Management
     return clients;
 }
 
+/// Throws Error(denied) if the user may not close one of them, or sees none and may have missed some. Returns the exit
+/// code for closing all of them: partial if others may be hidden.
+base::ExitCode check_rights(Context& context, management::Whoami const& user, flow::ClientChoice const& choice,
+                            std::vector<flow::Client> const& clients)
+{
+    auto const own = fmt::format("For the connections of this user, add --of-user {}.", base::shell_word(user.name));
+    if (!user.is_administrator() && !context.dry_run() &&
+        std::ranges::any_of(clients, [&](flow::Client const& one) { return one.connection.user != user.name; })) {
+        throw base::Error(base::ExitCode::denied,
+                          "closing the connections of other users requires the tag administrator",
+                          "No connection was closed. " + own);
+    }
+    auto const is_found = [&](std::string const& address) {
+        return std::ranges::any_of(clients, [&](flow::Client const& one) {
+            return one.connection.name == address || flow::client_address(one.connection.name) == address;
+        });
+    };
+    if (sees_all(user, choice) || (!choice.names.empty() && std::ranges::all_of(choice.names, is_found))) {
+        return base::ExitCode::ok;
+    }
+    if (clients.empty()) {
+        throw base::Error(base::ExitCode::denied, fmt::format("no connection found, but {}", k_only_own_connections),
+                          own);
+    }
+    context.console.warn(fmt::format("others may stay open: {}", k_only_own_connections));
+    return base::ExitCode::partial;
+}
+
 base::ExitCode close_clients(Context& context, CloseOptions const& options)
 {
     auto const choice = choice_of(context, options.choice);
@@ -128,7 +157,9 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
             "Name a connection as `rmqha client list` shows it, or use --of-user, --queue or --idle-for.");
     }
     session::Management api(context, k_close_time);
+    auto const user = api.get(management::path::k_whoami, management::read_whoami, "user");
     auto clients = clients_to_close(context, api, choice);
+    auto const done = check_rights(context, user, choice, clients);
     if (clients.empty() && !choice.idle_for && !choice.if_exists) {
         throw base::Error(base::ExitCode::no, "no connection matches", "See `rmqha client list`.");
     }
@@ -148,7 +179,7 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
     auto losses = check_losses(context, clients, options);
     if (context.dry_run()) {
         answer_closed(context, clients, {}, losses);
-        return base::ExitCode::ok;
+        return done;
     }
     if (!context.confirmed(
             fmt::format("close {}, and requeue the unacknowledged messages", connections_text(clients)))) {
@@ -177,7 +208,7 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
                           fmt::format("the broker still lists {}", flow::connection_text(open.front())),
                           "The broker has accepted the request. Check again with `rmqha client list`.");
     }
-    return base::ExitCode::ok;
+    return done;
 }
 
 } // namespace

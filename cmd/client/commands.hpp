@@ -4,6 +4,7 @@
 #include "cmd/cli/only_vhosts.hpp"
 
 #include "flow/clients.hpp"
+#include "management/types.hpp"
 #include "output/list.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -29,6 +30,10 @@ void add_client_choice(Command command, ClientChoiceOptions& options, Effect eff
 
 /// The queue is that of the vhost in force.
 flow::ClientChoice choice_of(Context& context, ClientChoiceOptions const& options);
+
+/// Whether the broker lists to this user every connection that may be of the choice.
+bool sees_all(management::Whoami const& user, flow::ClientChoice const& choice);
+inline constexpr auto* k_only_own_connections = "without the tag monitoring, a user sees only its own connections";
 
 /// Those of the choice, with their activity. Warns of connections whose idle time is needed and not known.
 std::vector<flow::Client> read_clients(Context& context, session::Management& api, flow::ClientChoice const& choice,

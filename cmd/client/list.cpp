@@ -79,7 +79,7 @@ base::ExitCode list_clients(Context& context, ClientListOptions const& options)
         context.console.note("--user is the login of rmqha; for the connections of one user, use --of-user");
     }
     session::Management api(context, k_client_list_time);
-    auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
+    auto const user = api.get(management::path::k_whoami, management::read_whoami, "user");
     auto const choice = choice_of(context, options.choice);
     auto clients = read_clients(context, api, choice,
                                 options.sort == "idle" || std::ranges::count(options.style.columns, "idle") > 0);
@@ -96,8 +96,8 @@ base::ExitCode list_clients(Context& context, ClientListOptions const& options)
     }
     options.consumers ? answer_consumers(context, api, clients, choice, options.style)
                       : answer_clients(context, clients, options.style);
-    if (std::ranges::count(tags, "monitoring") + std::ranges::count(tags, "administrator") == 0) {
-        context.console.warn("without the tag monitoring, a user sees only its own connections");
+    if (!sees_all(user, choice)) {
+        context.console.warn(k_only_own_connections);
         return base::ExitCode::partial;
     }
     return base::ExitCode::ok;

@@ -136,3 +136,15 @@ def test_a_healthy_vhost_is_ok_even_without_queues(vhost, neighbour):
     vhost.rmqha("monitor audit --skip AUDIT-POLICY-LINT --only-vhost", vhost.name)  # the provider's policy matches nothing
     for line in ("queue list", "policy list", "setup export", "monitor audit"):
         vhost.rmqha(line, "--only-vhost", neighbour.name, exits=77)
+
+
+def test_hidden_connections_are_not_gone(cluster, vhost, cleanup):
+    user = f"{vhost.name}-policymaker"
+    cleanup.callback(cluster.connect(vhost.name, name="theirs").close)
+    cluster.connect(vhost.name, (user, "secret"), name="own")
+    wait_until("both are listed", lambda: len(cluster.api("GET", f"vhosts/{vhost.path}/connections")) == 2)
+    vhost.rmqha("client close theirs --if-exists --yes", exits=77)
+    vhost.rmqha("client close --idle-for 1h --yes", exits=77)
+    assert "administrator" in vhost.login("monitoring")("client close theirs --yes", exits=77).flat
+    assert "own" in vhost.rmqha("client list --of-user", user).out
+    assert [vhost.rmqha.json("client close --if-exists --yes --of-user", user)["changed"] for _ in range(2)] == [True, False]
