@@ -283,10 +283,16 @@ rabbitmqctl(8) for those.
 *--if-empty*
 	@help. Queues that do not meet a condition are listed, and the others are deleted (exit code 3). RabbitMQ checks
 	the conditions of a classic queue as it deletes it. A quorum queue is counted just before, so a message that
-	arrives in between is lost, like those that arrive later. Streams are never deleted on a condition.
+	arrives in between is lost, like those that arrive later. Streams do not meet either condition.
 
 *--if-unused*
 	@help. See *--if-empty*.
+
+*--only-empty*
+	@help. *--verbose* says why each is kept. A queue whose messages cannot be counted is still an error.
+
+*--only-unused*
+	@help.
 
 *--save* _FILE_
 	@help. The messages are taken out as by *purge --save*; a stream is copied. A queue with consumers is left alone.

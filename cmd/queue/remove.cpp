@@ -44,6 +44,8 @@ struct RemoveOptions : queues::Removal {
     Accepted accepted;
     std::optional<std::string> save;
     Where where;
+    bool only_empty = false; ///< implies if_empty, and a queue that is not empty is no error
+    bool only_unused = false;
 
     dump::SavedRemoval saving(Context const& context) const
     {
@@ -174,11 +176,24 @@ std::string question(std::vector<Doomed> const& chosen, Consequences const& cons
                        current ? "" : ", as of up to 5s ago");
 }
 
+/// For --only-empty and --only-unused.
+void drop_unselected(Context& context, std::vector<RemovalOutcome>& outcomes, RemoveOptions const& options)
+{
+    std::erase_if(outcomes, [&](RemovalOutcome const& one) {
+        bool const is_dropped = one.is_unmet && (options.only_empty || options.only_unused);
+        if (is_dropped) {
+            context.console.detail(fmt::format("keeping {}: {}", health::queue_label(one.doomed.queue), one.problem));
+        }
+        return is_dropped;
+    });
+}
+
 base::ExitCode tell(Context& context, std::vector<RemovalOutcome> outcomes, Consequences const& consequences,
                     RemoveOptions const& options)
 {
     auto& console = context.console;
     std::ranges::copy(consequences.spared, std::back_inserter(outcomes));
+    drop_unselected(context, outcomes, options);
     auto const done = fmt::format("{}{}", context.dry_run() ? "would be " : "", options.done());
     auto const has_changed = [&](RemovalOutcome const& one) {
         return !context.dry_run() && (one.unknown || one.code == base::ExitCode::partial ||
@@ -344,11 +359,15 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
         auto why = queues::unmet_condition(one, options, options.save.has_value());
         why = why.empty() ? awaited[one.queue.name] : why;
         if (!why.empty()) {
-            spared.push_back({one, why});
+            spared.push_back({.doomed = one, .problem = why, .is_unmet = true});
         }
         return !why.empty();
     });
+    drop_unselected(context, spared, options);
     if (chosen.empty()) {
+        if (spared.empty()) {
+            console.note("no queue matches: nothing to do");
+        }
         return tell(context, spared, {}, options);
     }
     auto const unsaved = options.save ? dump::check_removal(context, chosen, options.saving(context))
@@ -400,13 +419,25 @@ void add_queue_remove(Command queue)
     auto const if_empty = sub.add_flag("--if-empty", deleting->if_empty,
                                        "delete only if the queue has no messages: ready, unacknowledged or delayed");
     sub.add_if_exists("queue", &deleting->choice.if_exists);
-    sub.add_flag("--if-unused", deleting->if_unused, "delete only if the queue has no consumers");
-    sub.add_text("--save", deleting->save, "FILE", "save the messages in this new dump file first")
-        .refuse_empty()
-        .excludes(if_empty);
+    auto const if_unused =
+        sub.add_flag("--if-unused", deleting->if_unused, "delete only if the queue has no consumers");
+    auto const save = sub.add_text("--save", deleting->save, "FILE", "save the messages in this new dump file first")
+                          .refuse_empty()
+                          .excludes(if_empty);
+    for (auto const option : {sub.add_flag("--only-empty", deleting->only_empty,
+                                           "like --if-empty, but skip the other queues without an error"),
+                              sub.add_flag("--only-unused", deleting->only_unused,
+                                           "like --if-unused, but skip the other queues without an error")}) {
+        option.excludes(if_empty).excludes(if_unused).excludes(save);
+    }
+    sub.add_check([&options = *deleting](Context&) {
+        options.if_empty = options.if_empty || options.only_empty;
+        options.if_unused = options.if_unused || options.only_unused;
+    });
     add_accept(sub, deleting->accepted);
     sub.set_examples(
         {{"rmqha queue delete old --if-empty --if-unused", "delete a queue only if it is empty and unused"},
+         {"rmqha queue delete --pattern '^tmp' --only-empty --only-unused --yes", "a nightly clean-up"},
          {"rmqha queue delete --pattern '^test\\.' --dry-run", "show which queues would be deleted"}});
     sub.set_action(Effect::plans, remove, deleting);
 

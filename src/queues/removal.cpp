@@ -141,7 +141,7 @@ RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Remo
 {
     auto const& queue = doomed.queue;
     if (auto const why = removal_obstacle(queue, removal); !why.empty()) {
-        return {.doomed = doomed, .problem = why};
+        return {.doomed = doomed, .problem = why, .is_unmet = management::has_address(queue.name)};
     }
     try {
         if (amqp != nullptr && !removal.purge && queue.type != "classic" && !doomed.is_down &&
@@ -185,7 +185,9 @@ RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Remo
     }
     return {.doomed = doomed,
             .problem = problem->reason,
-            .code = problem->kind == Kind::permission ? base::ExitCode::denied : base::ExitCode::data};
+            .code = problem->kind == Kind::permission ? base::ExitCode::denied : base::ExitCode::data,
+            .is_unmet = problem->cause == management::Problem::Cause::in_use ||
+                        problem->cause == management::Problem::Cause::not_empty};
 }
 
 std::map<std::string, std::string> awaited_messages(session::Session& session, std::string const& vhost)
@@ -231,7 +233,10 @@ RemovalOutcome remove_agreed(session::Management& api, topology::Counter& counte
     doomed.messages = count.*removal.doomed();
     doomed.queue.messages_unacknowledged = count.unacknowledged;
     if (agreed && doomed.messages.number > agreed) {
-        return {.doomed = doomed, .problem = growth_text(*doomed.messages.number, *agreed), .code = base::ExitCode::no};
+        return {.doomed = doomed,
+                .problem = growth_text(*doomed.messages.number, *agreed),
+                .code = base::ExitCode::no,
+                .is_unmet = removal.if_empty};
     }
     if (!doomed.messages.exact) {
         return {.doomed = doomed,
@@ -245,7 +250,7 @@ RemovalOutcome remove_agreed(session::Management& api, topology::Counter& counte
         auto const why = removal.if_unused && !count.consumers ? "its consumers could not be counted"
                                                                : unmet_condition(doomed, removal, false);
         if (!why.empty()) {
-            return {.doomed = doomed, .problem = why};
+            return {.doomed = doomed, .problem = why, .is_unmet = count.consumers.has_value()};
         }
     }
     // The broker checks once more.

@@ -40,6 +40,7 @@ struct RemovalOutcome {
     std::string problem;                        ///< empty: done
     base::ExitCode code = base::ExitCode::data; ///< to exit with when all have such a problem
     bool unknown = false;                       ///< whether it is done: no answer came
+    bool is_unmet = false;                      ///< the problem is that it is not empty, or in use
 };
 
 /// Lists the queues with their counts, also for a user who may not see which nodes are running.

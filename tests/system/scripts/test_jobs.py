@@ -140,6 +140,19 @@ def test_delete_if_it_exists(cluster, vhost):
         vhost.rmqha(line, "old", "--if-exists", "--yes", "--node", cluster.address(management_port=1), exits=(68, 69))
 
 
+def test_nightly_clean_up(vhost):
+    for kind, arguments in (("classic", {}), ("quorum", QUORUM)):
+        for name, count in (("old", 0), ("full", 1), ("held", 1), ("used", 0)):
+            fill(vhost, f"{name}.{kind}", count, arguments)
+        vhost.client.channel.basic_get("held." + kind)
+        vhost.client.subscribe("used." + kind, 1)
+    fill(vhost, "stream", 0, {"x-queue-type": "stream"})
+    before = set(vhost.queue_types())
+    line = "queue delete --pattern . --only-empty --only-unused --yes"
+    assert [vhost.rmqha.json(line)["changed"] for _ in range(2)] == [True, False]
+    assert before - set(vhost.queue_types()) == {"old.classic", "old.quorum"}
+
+
 def test_purge_a_vhost(vhost):
     fill(vhost, "a", 3)
     fill(vhost, "b", 3, QUORUM)

@@ -11,8 +11,8 @@ from system.scripts.queues import fill, numbers_in
 from system.scripts.test_jobs import (  # noqa: F401; these jobs stay within a vhost, and run here too
     APPLICATION, TestDrain, test_add_a_key_to_a_policy, test_await_a_message, test_classic_to_quorum,
     test_consumers_of_a_new_queue, test_deepest_queues_as_csv, test_depth_as_a_number, test_dump_and_load,
-    test_memory_of_a_queue, test_publish_a_file_with_headers, test_purge_a_vhost, test_rename_a_queue,
-    test_wait_for_consumers)
+    test_memory_of_a_queue, test_nightly_clean_up, test_publish_a_file_with_headers, test_purge_a_vhost,
+    test_rename_a_queue, test_wait_for_consumers)
 
 POLICIES = 'policies = [{ name = "limit", pattern = "^orders$", definition = { max-length = 1000 } }]\n'
 
