@@ -86,10 +86,13 @@ std::string headline(Status const& status, PageOptions const& options)
         (status.silenced > 0 ? fmt::format("; {} silenced", base::counted(status.silenced, "finding")) : "") +
         (status.known > 0 ? fmt::format("; {} known", base::counted(status.known, "finding")) : "");
     std::string why;
-    if (score.state == Severity::ok) {
+    if (score.state <= Severity::unknown) {
         auto const& queues = status.snapshot.queues;
-        why = fmt::format("{} up, {}", base::counted(status.snapshot.nodes.size(), "node"),
-                          queues ? base::counted(queues->size(), "queue") : "queues not checked");
+        why = fmt::format(
+            "{} up, {}",
+            base::counted(static_cast<std::size_t>(std::ranges::count_if(status.snapshot.nodes, &health::Node::up)),
+                          "node"),
+            queues ? base::counted(queues->size(), "queue") : "queues not checked");
         if (auto const work = health::work_text(status.snapshot); !work.empty()) {
             why += ", " + work;
         }
@@ -98,6 +101,13 @@ std::string headline(Status const& status, PageOptions const& options)
     }
     why += counts;
     text += "  " + wrapped(output::escaped(why), options.layout.width, 2) + "\n";
+    if (score.state == Severity::unknown) {
+        bool const has_hidden_queues = std::ranges::any_of(status.findings, health::is_about_hidden_queues);
+        text += wrapped(fmt::format("  not checked: {}{}", fmt::join(health::unknown_in(status.findings), ", "),
+                                    has_hidden_queues ? "; to check only your vhost, use --only-vhost" : ""),
+                        options.layout.width, 2) +
+                "\n";
+    }
     if (auto const unchecked = health::unchecked_in(status.findings);
         !unchecked.empty() && score.state == Severity::ok) {
         auto const logs = std::ranges::find(status.findings, std::optional(codes::Fact::logs), &Finding::missing);

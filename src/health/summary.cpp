@@ -37,6 +37,28 @@ std::string work_text(Snapshot const& snapshot)
     return work + " in the last minute";
 }
 
+bool is_about_hidden_queues(Finding const& finding)
+{
+    return finding.partial && finding.missing == codes::Fact::queue_list;
+}
+
+std::vector<std::string> unknown_in(std::vector<Finding> const& findings)
+{
+    std::vector<std::string> words;
+    for (auto const& finding : findings) {
+        auto word = is_about_hidden_queues(finding) ? "queues of other vhosts"
+                    : finding.missing               ? codes::unchecked_without(*finding.missing)
+                                                    : "";
+        if (auto const* const row = codes::find(finding.code); word.empty()) {
+            word = row != nullptr ? row->topics.front() : std::string_view(finding.code);
+        }
+        if (finding.severity == Severity::unknown && std::ranges::find(words, word) == words.end()) {
+            words.emplace_back(word);
+        }
+    }
+    return words;
+}
+
 std::vector<std::string> unchecked_in(std::vector<Finding> const& findings)
 {
     std::vector<std::string> words;

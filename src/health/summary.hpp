@@ -22,4 +22,10 @@ std::string work_text(Snapshot const& snapshot);
 /// What `findings` say was skipped, in a few words each: "stuck consumers", "logs".
 std::vector<std::string> unchecked_in(std::vector<Finding> const& findings);
 
+/// The same for what could not be asked: "partitions", "queues of other vhosts".
+std::vector<std::string> unknown_in(std::vector<Finding> const& findings);
+
+/// Whether it says that the user may not see the queues of all vhosts.
+bool is_about_hidden_queues(Finding const& finding);
+
 } // namespace rmqha::health

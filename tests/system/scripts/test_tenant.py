@@ -148,3 +148,10 @@ def test_hidden_connections_are_not_gone(cluster, vhost, cleanup):
     assert "administrator" in vhost.login("monitoring")("client close theirs --yes", exits=77).flat
     assert "own" in vhost.rmqha("client list --of-user", user).out
     assert [vhost.rmqha.json("client close --if-exists --yes --of-user", user)["changed"] for _ in range(2)] == [True, False]
+
+
+def test_the_summary_names_no_fault(vhost, neighbour):
+    fill(vhost, "orders", 0)
+    summary = " ".join(vhost.rmqha("monitor status", exits=3).out.split("\n\n")[0].split())
+    assert "1 node up, 1 queue" in summary and "not checked: partitions" in summary and "--only-vhost" in summary
+    assert "PARTITION" not in summary and "QUEUE-DOWN" not in summary
