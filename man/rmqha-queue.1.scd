@@ -861,7 +861,8 @@ running. Both queues are briefly bound at the same time, so no message is lost, 
 overlap arrive twice, and some arrive out of order.
 
 Up to 200 queues take each step together, so that they share its waits; with max-queues, at most half as many as it
-leaves room for. Eight queues are worked on at once, over up to 30 connections. Queues with more than 1,000 messages
+leaves room for. The broker does not report cluster\_queue\_limit: at its first refusal, the new spare queues are deleted, and
+batches take half of the room that was found. Eight queues are worked on at once, over up to 30 connections. Queues with more than 1,000 messages
 take turns, and so do all of them at a connection limit. A queue that fails does not hold up the rest of its batch, but
 no further batch begins. If rmqha is killed, the messages that were in flight may arrive twice: at most 1,000 for each
 of those eight queues. Until the command is run again, the messages of the batch may wait in the spare queues, so do

@@ -111,6 +111,9 @@ Cause cause_of(std::uint16_t code, std::string_view text)
     if (code == 530 && at_limit(text)) {
         return Cause::limit;
     }
+    if (code == 406 && head.ends_with("cannot declare queue ") && contains(text, ": queue limit in ")) {
+        return Cause::queue_limit;
+    }
     return code == 406 && contains(head, "inequivalent arg") ? Cause::inequivalent : Cause::other;
 }
 

@@ -29,6 +29,7 @@ enum class Cause {
     no_exchange,  ///< 404
     inequivalent, ///< 406: declared with other properties or arguments than it has
     limit,        ///< 530: too many connections or channels
+    queue_limit,  ///< 406: the vhost or the cluster has as many queues as it may
     tls_server,   ///< tls: a server has answered, and it or its certificate is at fault
     expired,      ///< tls: the server's own certificate has expired
 };

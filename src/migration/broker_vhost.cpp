@@ -137,6 +137,10 @@ void BrokerVhost::declare(std::string const& queue, topology::Arguments const& a
         refusal = amqp.attempt(request);
         return !refusal || refusal->cause() != amqp::Cause::inequivalent;
     });
+    if (refusal && refusal->cause() == amqp::Cause::queue_limit) {
+        throw QueueLimitReached(base::ExitCode::unavailable, fmt::format("{}: {}", queue_title(queue), refusal->what()),
+                                "Nothing is lost. Delete a queue or raise the limit, then run the same command again.");
+    }
     if (refusal) {
         amqp.call(queue_title(queue), request);
     }

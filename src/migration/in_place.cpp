@@ -18,6 +18,7 @@ struct Job {
     Replacement& result;
     std::string aside = spare_name(result.queue);
     bool is_finished = false;
+    bool has_new_spare = false;
     /// Those of the queue that takes its place; nothing if it has the right type.
     std::optional<topology::Arguments> arguments{};
     bool refills_first = false; ///< in a rollback: the spare queue is bound, and has the newer messages
@@ -81,7 +82,7 @@ base::Error not_emptied(std::string const& queue, Handover reason, std::string c
 class BatchRun {
 public:
     BatchRun(VhostClient& vhost, Batch& batch, Note const& note)
-        : m_vhost(vhost), m_note(note), m_binds_in_order(batch.binds_in_order)
+        : m_vhost(vhost), m_note(note), m_binds_in_order(batch.binds_in_order), m_room(batch.room)
     {
         for (auto& one : batch.queues) {
             m_jobs.push_back({.result = one});
@@ -90,7 +91,7 @@ public:
 
     void replace()
     {
-        each(is_any, [this](Job& job) { begin_replacing(job); });
+        begin([this](Job& job) { begin_replacing(job); });
         leave_queues();
         each(is_stuck, [this](Job& job) {
             m_note(fmt::format("{}: cannot be emptied; moving messages back", job.queue()));
@@ -101,7 +102,7 @@ public:
 
     void restore()
     {
-        each(is_any, [this](Job& job) { begin_restoring(job); });
+        begin([this](Job& job) { begin_restoring(job); });
         leave_queues();
         each(is_stuck, [this](Job& job) {
             hand_bindings_over(m_vhost, job.aside, job.queue());
@@ -112,7 +113,7 @@ public:
     }
 
 private:
-    using Test = bool (*)(Job const&);
+    using Test = std::function<bool(Job const&)>;
     using Step = std::function<void(Job&)>;
     enum class Source { queue, spare };
 
@@ -121,7 +122,7 @@ private:
     static bool is_stuck(Job const& job) { return job.handover != Handover::done; }
 
     /// Takes the step for all that pass the test, and have neither failed nor finished.
-    void each(Test test, Step const& step)
+    void each(Test const& test, Step const& step)
     {
         std::vector<Job*> chosen;
         for (auto& job : m_jobs) {
@@ -129,12 +130,43 @@ private:
                 chosen.push_back(&job);
             }
         }
-        auto const failures = m_vhost.run(chosen.size(), [&](std::size_t index) { step(*chosen[index]); });
+        auto const failures = m_vhost.run(chosen.size(), [&](std::size_t index) {
+            try {
+                step(*chosen[index]);
+            } catch (QueueLimitReached const&) {
+                chosen[index]->result.lacks_room = true;
+                throw;
+            }
+        });
         for (std::size_t index = 0; index < chosen.size(); ++index) {
             if (failures[index]) {
                 chosen[index]->fail(failures[index].value());
             }
         }
+    }
+
+    /// The broker does not report cluster_queue_limit, and lets declarations at the same time exceed it; a queue that
+    /// is deleted then cannot be declared again. So the last spare queue is declared alone, and after a refusal the new
+    /// ones are deleted, which also gives clients their room back.
+    void begin(Step const& step)
+    {
+        auto const is_last = [this](Job const& job) { return &job == &m_jobs.back(); };
+        each(std::not_fn(is_last), step);
+        each(is_last, step);
+        m_room =
+            static_cast<std::size_t>(std::ranges::count_if(m_jobs, [](Job const& job) { return !job.is_finished; }));
+        auto const refused = std::ranges::find_if(m_jobs, [](Job const& job) { return job.result.lacks_room; });
+        if (refused == m_jobs.end()) {
+            return;
+        }
+        each([](Job const& job) { return job.has_new_spare; },
+             [this, since = m_vhost.now(), refusal = refused->result.failure.value()](Job& job) {
+                 if (m_vhost.remove_unused(job.aside, since)) {
+                     finish(job);
+                     job.result.lacks_room = true;
+                     job.fail(refusal);
+                 }
+             });
     }
 
     void finish(Job& job)
@@ -150,7 +182,13 @@ private:
             m_vhost.set_policy(*job.result.spare.shield);
         }
         if (!existing) {
-            m_vhost.declare(job.aside, job.result.spare.arguments);
+            try {
+                m_vhost.declare(job.aside, job.result.spare.arguments);
+            } catch (QueueLimitReached const&) {
+                finish(job);
+                throw;
+            }
+            job.has_new_spare = true;
         }
         return existing.value_or(topology::Queue{.name = job.aside, .arguments = job.result.spare.arguments});
     }
@@ -312,6 +350,7 @@ private:
     VhostClient& m_vhost;
     Note const& m_note;
     bool m_binds_in_order;
+    std::size_t& m_room;
     std::vector<Job> m_jobs;
 };
 

@@ -28,11 +28,13 @@ struct Replacement {
     Spare spare{};
     Progress progress = Progress::complete;
     std::optional<base::Error> failure{}; ///< it does not hold up the others
+    bool lacks_room = false;              ///< the failure is a limit of queues, so it may succeed in a smaller batch
 };
 
 struct Batch {
     std::vector<Replacement> queues;
     bool binds_in_order = false; ///< the client takes one after the other, and they must get their bindings back so
+    std::size_t room = 0;        ///< set by a run: for how many spare queues the broker had room
 };
 
 /// Makes quorum queues of classic ones, under the same names. Each step is taken for all of them, so that they wait

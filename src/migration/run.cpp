@@ -196,8 +196,11 @@ bool Run::run_batches(Replacing const& replacing, Plan const& plan, std::vector<
     Verdicts const verdicts(plan);
     auto& clock = m_source.clock;
     bool complete = true;
-    for (auto const& group : groups_of(queues, plan.workload)) {
+    auto workload = plan.workload;
+    for (auto groups = groups_of(queues, workload); !groups.empty();) {
         m_source.stop.throw_if_requested();
+        auto const group = std::move(groups.front());
+        groups.erase(groups.begin());
         Batch batch{.queues = {}, .binds_in_order = group.kind == Group::Kind::shards};
         for (auto const& queue : group.queues) {
             batch.queues.push_back({.queue = queue, .spare = verdicts.on(queue).spare});
@@ -206,12 +209,25 @@ bool Run::run_batches(Replacing const& replacing, Plan const& plan, std::vector<
         vhost.set_order(group.kind == Group::Kind::small ? Order::any : Order::kept);
         replacing.take_steps(vhost, batch, [this](std::string const& text) { m_source.console.note(text); });
         base::Failures failures;
+        std::vector<std::string> deferred;
         for (auto const& one : batch.queues) {
-            auto const& failure = failures.emplace_back(one.failure);
-            m_journal.end(replacing.step, subject_of(one.queue), clock.wall(), failure ? &*failure : nullptr);
-            complete = !failure && conclude(one, replacing.outcome) && complete;
+            m_journal.end(replacing.step, subject_of(one.queue), clock.wall(), one.failure ? &*one.failure : nullptr);
+            if (one.lacks_room && batch.queues.size() > 1) {
+                deferred.push_back(one.queue);
+                continue;
+            }
+            failures.push_back(one.failure);
+            complete = !one.failure && conclude(one, replacing.outcome) && complete;
         }
         raise(failures);
+        if (!deferred.empty()) {
+            m_source.console.note("the broker has reached its limit of queues; going on in smaller batches");
+            for (auto const& later : groups) {
+                deferred.insert(deferred.end(), later.queues.begin(), later.queues.end());
+            }
+            workload.queue_room = batch.room;
+            groups = groups_of(deferred, workload);
+        }
     }
     return complete;
 }

@@ -27,6 +27,12 @@ struct Usage {
 /// second.
 enum class Expect { nothing, messages };
 
+/// What VhostClient::declare() throws at a limit of the number of queues.
+class QueueLimitReached : public base::Error {
+public:
+    using Error::Error;
+};
+
 /// The vhost in which queues are replaced. All calls may be repeated; they throw base::Error and Interrupted.
 class VhostClient {
 public:

@@ -155,3 +155,18 @@ def test_the_summary_names_no_fault(vhost, neighbour):
     summary = " ".join(vhost.rmqha("monitor status", exits=3).out.split("\n\n")[0].split())
     assert "1 node up, 1 queue" in summary and "not checked: partitions" in summary and "--only-vhost" in summary
     assert "PARTITION" not in summary and "QUEUE-DOWN" not in summary
+
+
+MIGRATE = "queue migrate --all --in-place --yes --accept default-exchange,declare,x-delivery-limit"
+
+
+def test_migration_at_the_clusters_limit_of_queues(cluster, vhost, cleanup):
+    names = [f"q{number}" for number in range(20)]
+    for name in names:
+        fill(vhost, name, 3)
+    limit = len(cluster.api("GET", "queues?disable_stats=true")) + 6
+    cleanup.callback(cluster.ctl, "rabbitmqctl", "eval", "application:unset_env(rabbit, cluster_queue_limit).")
+    cluster.ctl("rabbitmqctl", "eval", f"application:set_env(rabbit, cluster_queue_limit, {limit}).")
+    assert "smaller batches" in vhost.rmqha(MIGRATE).err
+    assert vhost.queue_types() == dict.fromkeys(names, "quorum")
+    assert all(numbers_in(vhost, name) == [0, 1, 2] for name in names)
