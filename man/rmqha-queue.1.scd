@@ -862,8 +862,10 @@ overlap arrive twice, and some arrive out of order.
 
 Up to 200 queues take each step together, so that they share its waits; with max-queues, at most half as many as it
 leaves room for. The broker does not report cluster\_queue\_limit: at its first refusal, the new spare queues are deleted, and
-batches take half of the room that was found. Eight queues are worked on at once, over up to 30 connections. Queues with more than 1,000 messages
-take turns, and so do all of them at a connection limit. A queue that fails does not hold up the rest of its batch, but
+batches take half of the room that was found. Eight queues are worked on at once, over up to 30 connections. With max-connections
+of the vhost or user, it takes half of the free connections, or the four that one queue needs; without the tag monitoring, it cannot
+count them, and takes one queue at a time. Queues with more than 1,000 messages take turns.
+A queue that fails does not hold up the rest of its batch, but
 no further batch begins. If rmqha is killed, the messages that were in flight may arrive twice: at most 1,000 for each
 of those eight queues. Until the command is run again, the messages of the batch may wait in the spare queues, so do
 not start the consumers. A rollback waits 6 seconds for each batch, because a quorum queue reports unacknowledged

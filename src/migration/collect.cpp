@@ -1,6 +1,7 @@
 #include "migration/collect.hpp"
 
 #include "base/encoding.hpp"
+#include "management/fields.hpp"
 #include "management/request.hpp"
 #include "migration/own_messages.hpp"
 #include "release/features.hpp"
@@ -47,8 +48,30 @@ topology::Topology lasting_topology(session::Management& api, std::string const&
 
 bool may_set_policies(session::Management& api)
 {
-    auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
-    return std::ranges::any_of(tags, [](auto const& tag) { return tag == "policymaker" || tag == "administrator"; });
+    return api.get(management::path::k_whoami, management::read_whoami, "user").is_policymaker();
+}
+
+/// Lowers `room` to what max-connections of the vhost and of the user leave.
+void heed_connection_limits(session::Management& api, std::string const& vhost, std::optional<std::uint64_t>& room)
+{
+    auto const user = api.get(management::path::k_whoami, management::read_whoami, "user");
+    auto const heed = [&](char const* key, std::string const& name, bool sees_all) {
+        auto const limit = management::has_address(name)
+                               ? read_limit(api.get(fmt::format("/api/{}-limits/{}", key, base::percent_encoded(name))),
+                                            "max-connections")
+                               : std::nullopt;
+        if (!limit) {
+            return;
+        }
+        std::uint64_t used = 0;
+        auto const problem =
+            management::for_each_item(api.get("/api/connections?columns=vhost,user"), [&](nlohmann::json const& one) {
+                used += management::text(one, key) == name ? 1U : 0U;
+            });
+        room = std::min(room.value_or(UINT64_MAX), problem || !sees_all ? 0 : *limit - std::min(*limit, used));
+    };
+    heed("vhost", vhost, user.may_monitor());
+    heed("user", user.name, true);
 }
 
 /// The middle one of three.
@@ -86,6 +109,7 @@ Facts get_facts(session::Session& source, Mode mode)
     facts.subscribers = read_subscribers(api.get("/api/consumers/" + base::percent_encoded(vhost) + k_subscribers),
                                          api.get(within(management::path::k_channels)), connections);
     facts.links = get_links(api, vhost);
+    heed_connection_limits(api, vhost, facts.connection_room);
     facts.nodes = std::max(read_node_count(settings), source.settings().nodes.size());
     facts.default_queue_type = read_default_queue_type(api.get(management::path::k_vhosts), settings, vhost);
     if (mode == Mode::in_place) {
@@ -98,7 +122,7 @@ Facts get_facts(session::Session& source, Mode mode)
         if (routed == 0U) { // the broker has begun to count anew
             own.reset();
         }
-        if (auto const most = read_max_queues(api.get("/api/vhost-limits/" + base::percent_encoded(vhost)))) {
+        if (auto const most = read_limit(api.get("/api/vhost-limits/" + base::percent_encoded(vhost)), "max-queues")) {
             facts.queue_room = *most - std::min<std::uint64_t>(*most, facts.source.queues.size());
         }
     }
@@ -128,6 +152,7 @@ bool get_target(session::Session& target, Facts& facts)
         return false;
     }
     facts.target = lasting_topology(api, vhost, facts.relayed);
+    heed_connection_limits(api, vhost, facts.connection_room);
     facts.round_trip = (facts.round_trip + measure_round_trip(api)) / 2;
     if (auto const links = get_links(api, vhost); management::value_of(links) != nullptr) {
         facts.target_links = management::value_of(links)->names;

@@ -180,11 +180,11 @@ base::Told<std::uint64_t> read_default_exchange_use(http::Result const& exchange
     return management::number(management::object_in(statistics, "message_stats"), "publish_out").lower_bound();
 }
 
-std::optional<std::uint64_t> read_max_queues(http::Result const& limits)
+std::optional<std::uint64_t> read_limit(http::Result const& limits, char const* name)
 {
     std::optional<std::uint64_t> most;
     management::for_each_item(limits, [&](json const& item) {
-        if (auto const limit = management::number(management::object_in(item, "value"), "max-queues")) {
+        if (auto const limit = management::number(management::object_in(item, "value"), name)) {
             most = *limit;
         }
     });

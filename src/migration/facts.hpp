@@ -62,6 +62,7 @@ struct Facts {
     base::Told<std::size_t> amqp10_clients = 0U; ///< connections to the source
     std::set<std::string> relayed{};             ///< queues of either vhost to which a killed move has left its relay
     std::optional<std::uint64_t> queue_room{};   ///< how many more queues max-queues allows in the source, if it is set
+    std::optional<std::uint64_t> connection_room{}; ///< the same of max-connections, at both ends; 0 if not known
     base::Duration round_trip{};                 ///< of a request that costs the broker next to nothing
     std::size_t nodes = 1;                       ///< of the target, at least
     bool may_set_policies = true;
@@ -95,8 +96,9 @@ std::size_t read_node_count(http::Result const& overview);
 /// keeps no statistics, or has AMQP 1.0 clients, which they leave out.
 base::Told<std::uint64_t> read_default_exchange_use(http::Result const& exchange, http::Result const& overview,
                                                     http::Result const& connections);
-/// The limit max-queues, from the /api/vhost-limits of a vhost; nothing if it has none, or that is not known.
-std::optional<std::uint64_t> read_max_queues(http::Result const& limits);
+/// A limit such as max-queues, from the /api/vhost-limits of a vhost or the /api/user-limits of a user; nothing if it
+/// has none, or that is not known.
+std::optional<std::uint64_t> read_limit(http::Result const& limits, char const* name);
 /// The clients that hold unacknowledged messages, from the /channels of a vhost; empty when that is not known.
 std::vector<std::string> read_holders(http::Result const& channels);
 

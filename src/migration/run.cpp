@@ -23,9 +23,12 @@ using Order = session::Workers::Order;
 
 constexpr std::size_t k_most_named = 10;
 
-session::Workers workers_for(session::Session& session)
+session::Workers workers_for(session::Session& session, Plan const& plan)
 {
-    return {session, {.command = "queue migrate", .is_shared = transfer::is_shared_request}};
+    return {session,
+            {.command = "queue migrate",
+             .is_shared = transfer::is_shared_request,
+             .connection_room = plan.workload.connection_room}};
 }
 
 std::string subject_of(std::string const& queue)
@@ -157,7 +160,7 @@ void Run::finish()
 
 void Run::check_unused(Plan const& plan, std::vector<std::string> const& queues, char const* type)
 {
-    auto workers = workers_for(m_source);
+    auto workers = workers_for(m_source, plan);
     BrokerVhost(workers, m_source, m_mover, plan.workload).wait_until_unused(queues, type);
 }
 
@@ -187,7 +190,7 @@ bool Run::conclude(Replacement const& replacement, char const* outcome)
 
 bool Run::run_batches(Replacing const& replacing, Plan const& plan, std::vector<std::string> const& queues)
 {
-    auto workers = workers_for(m_source);
+    auto workers = workers_for(m_source, plan);
     BrokerVhost vhost(workers, m_source, m_mover, plan.workload);
     vhost.declare(plan.declarations);
     if (plan.workload.default_exchange_used == false) {
@@ -247,14 +250,14 @@ bool Run::restore(Plan const& plan, std::vector<std::string> const& queues)
 void Run::prepare(session::Session& target, Plan const& plan)
 {
     record("prepare", fmt::format("vhost \"{}\"", target.settings().vhost), [&] {
-        auto workers = workers_for(target);
+        auto workers = workers_for(target, plan);
         BrokerVhost(workers, target, m_mover, plan.workload).declare(plan.declarations);
     });
 }
 
 bool Run::drain(Direction const& direction, std::vector<std::string> queues)
 {
-    auto workers = workers_for(m_source);
+    auto workers = workers_for(m_source, direction.plan);
     BrokerVhost from(workers, direction.from, m_mover, direction.plan.workload);
     BrokerVhost to(workers, direction.to, m_mover, direction.plan.workload);
     Verdicts const verdicts(direction.plan);

@@ -46,6 +46,7 @@ Workload workload_of(Facts const& facts)
 {
     Workload workload{.relayed = facts.relayed,
                       .queue_room = facts.queue_room,
+                      .connection_room = facts.connection_room,
                       .round_trip = facts.round_trip,
                       .nodes = facts.nodes,
                       .default_exchange_used = facts.default_exchange_used};
@@ -118,7 +119,9 @@ std::chrono::seconds duration_of(Way way, std::vector<std::string> const& queues
     Seconds total{k_round_trips_to_plan * round_trip};
     for (auto const& group : groups_of(queues, workload)) {
         auto const threads = static_cast<double>(
-            group.kind == Group::Kind::small ? std::min(session::Workers::k_threads, group.queues.size()) : 1);
+            group.kind == Group::Kind::small
+                ? std::min(session::Workers::threads_for(workload.connection_room), group.queues.size())
+                : 1);
         for (auto const& queue : group.queues) {
             auto const bindings = static_cast<double>(number_for(workload.bindings, queue));
             auto const round_trips =

@@ -23,6 +23,7 @@ struct Workload {
     std::set<std::string> shards{};
     std::set<std::string> relayed{}; ///< queues to which a killed move has left its relay
     std::optional<std::uint64_t> queue_room{};
+    std::optional<std::uint64_t> connection_room{};
     base::Duration round_trip{};
     std::size_t nodes = 1;
     base::Told<bool> default_exchange_used{}; ///< as in the facts

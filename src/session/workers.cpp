@@ -88,7 +88,7 @@ private:
 };
 
 Workers::Workers(Session& session, Options const& options)
-    : m_network(std::make_unique<SharedNetwork>(session, options))
+    : m_network(std::make_unique<SharedNetwork>(session, options)), m_connection_room(options.connection_room)
 {
 }
 
@@ -97,7 +97,8 @@ Workers::~Workers() = default;
 std::vector<Session*> Workers::share(Session& session)
 {
     auto const& settings = session.settings();
-    std::vector<Session*> all(settings.strategy == config::Strategy::in_order ? 1 : settings.nodes.size());
+    std::vector<Session*> all(
+        settings.strategy == config::Strategy::in_order || m_connection_room ? 1 : settings.nodes.size());
     for (std::size_t node = 0; node < all.size(); ++node) {
         all[node] = m_sessions.emplace_back(std::make_unique<SharedSession>(session, *m_network, node)).get();
     }
@@ -121,7 +122,8 @@ base::Failures Workers::run(std::size_t count, Order order, base::Job const& job
     if (order == Order::kept || is_at_limit()) {
         return base::run_parallel(count, {}, job);
     }
-    auto failures = base::run_parallel(count, {.threads = k_threads, .is_throttled = is_at_limit}, job);
+    auto failures =
+        base::run_parallel(count, {.threads = threads_for(m_connection_room), .is_throttled = is_at_limit}, job);
     if (!is_at_limit()) {
         return failures;
     }
@@ -130,6 +132,12 @@ base::Failures Workers::run(std::size_t count, Order order, base::Job const& job
             failure->code() == base::ExitCode::unavailable ? job(index) : throw base::Error(*failure);
         }
     });
+}
+
+std::size_t Workers::threads_for(std::optional<std::uint64_t> connection_room)
+{
+    constexpr std::uint64_t k_connections_of_job = 4;
+    return std::clamp<std::uint64_t>(connection_room.value_or(UINT64_MAX) / 2 / k_connections_of_job, 1, k_threads);
 }
 
 void Workers::forget(std::string_view part)

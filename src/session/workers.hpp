@@ -5,6 +5,7 @@
 
 #include <list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,7 @@ public:
     struct Options {
         std::string command;                               ///< shows in the names of connections
         bool (*is_shared)(std::string_view url) = nullptr; ///< see http::Cache; the login is checked once in any case
+        std::optional<std::uint64_t> connection_room{};    ///< how many more the broker allows, if it has a limit
     };
     Workers(Session& session, Options const& options);
     Workers(Workers const&) = delete;
@@ -26,7 +28,7 @@ public:
 
     /// Sessions that all jobs may use at once, except for their transport(), and that live as long as the workers: one
     /// for each node whose management API answers, which it asks first over both HTTP and AMQP. Stay with one session
-    /// for each object, because the other nodes may hear of a change later.
+    /// for each object, because the other nodes may hear of a change later. With a limit of connections, there is one.
     std::vector<Session*> share(Session& session);
 
     enum class Order { any, kept };
@@ -38,11 +40,14 @@ public:
     void forget(std::string_view part);
 
     static constexpr std::size_t k_threads = 8;
+    /// So many that clients keep half of the room, if it allows that. Pure.
+    static std::size_t threads_for(std::optional<std::uint64_t> connection_room);
 
 private:
     class SharedNetwork;
     std::unique_ptr<SharedNetwork> m_network;
     std::list<std::unique_ptr<Session>> m_sessions;
+    std::optional<std::uint64_t> m_connection_room;
 };
 
 } // namespace rmqha::session

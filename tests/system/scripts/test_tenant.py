@@ -170,3 +170,20 @@ def test_migration_at_the_clusters_limit_of_queues(cluster, vhost, cleanup):
     assert "smaller batches" in vhost.rmqha(MIGRATE).err
     assert vhost.queue_types() == dict.fromkeys(names, "quorum")
     assert all(numbers_in(vhost, name) == [0, 1, 2] for name in names)
+
+
+def test_migration_leaves_room_for_an_application(cluster, vhost, cleanup):
+    names = [f"q{number}" for number in range(80)]
+    for name in names:
+        fill(vhost, name, 3)
+    for _ in range(8):
+        cleanup.callback(cluster.connect(vhost.name).close)
+    migration = vhost.rmqha.start(MIGRATE)
+    assert migration.prints("moving messages")
+    requests = 0
+    while migration.poll() is None:  # each takes two connections and a queue, and raises if it is refused
+        with cluster.connect(vhost.name) as first, cluster.connect(vhost.name):
+            first.channel().queue_declare("", exclusive=True)
+        requests += 1
+    migration.finish()
+    assert requests and all(vhost.queue_types()[name] == "quorum" and numbers_in(vhost, name) == [0, 1, 2] for name in names)
