@@ -30,6 +30,7 @@ class Chart(Shape):
     liveness = CHECK_RUNNING | {"initialDelaySeconds": 120, "periodSeconds": 30}
     hook_wait = 0  # seconds for which the preStop hook waits for a spare majority; 0: there is no hook
     memory_limit = None
+    plugins = "rabbitmq_management"
     start = COOKIE + "exec rabbitmq-server\n"
 
     def __init__(self, space=None, **traits):
@@ -61,7 +62,7 @@ class Chart(Shape):
 
     def files(self):
         backend = "cluster_formation.peer_discovery_backend = rabbit_peer_discovery_k8s\ncluster_name = mq\n"
-        return {"enabled_plugins": f"[{'rabbitmq_peer_discovery_k8s,' * self.discovery}rabbitmq_management].",
+        return {"enabled_plugins": f"[{'rabbitmq_peer_discovery_k8s,' * self.discovery}{self.plugins}].",
                 "rabbitmq.conf": backend * self.discovery + self.settings, "start": self.start,
                 "stop": f"until ((SECONDS > {self.hook_wait})) || rabbitmq-queues check_if_node_is_quorum_critical; "
                         "do sleep 1; done; rabbitmqctl stop_app\n"}

@@ -125,21 +125,38 @@ def fill(release, status):
 
 
 def reading_commands():
-    """Those that only read, and the dry runs of those that would work on the nodes' hosts."""
-    on_hosts = re.compile(r"monitor |failover |queue (repair|rebalance)|"
-                          r"cluster (drain|revive|rolling-restart|forget|enable-flags)")
+    """Those that only read or write files, and the dry runs of those that would work on the nodes' hosts."""
+    to_files = re.compile(r"monitor |setup (export|backup)|queue (inspect|dump)")
+    on_hosts = re.compile(r"failover |queue (repair|rebalance)|cluster (drain|revive|rolling-restart|forget|enable-flags)")
     for case in CASES:
         line = re.sub(r" --(context|zone|alertmanager) \S+", "", case.line)
         line = line.format(series="4.2", free_port=15693, data="", vhost="")
         line = line.replace(" rabbit4", " rabbit2").replace(" rabbit", " mq-").replace("mq-3", "mq-2").replace(" three", " mq")
-        if case.kind == "reads" or (case.kind == "plans" and on_hosts.match(line)):
-            yield case, line + " --dry-run" * (case.kind == "plans" and not line.startswith("monitor "))
+        if case.kind == "reads" or (case.kind == "plans" and to_files.match(line)):
+            yield case, line + " --yes" * line.startswith(("queue", "setup export"))
+        elif case.kind == "plans" and on_hosts.match(line):
+            yield case, line + " --dry-run"
+
+
+def set_up_standby(release, standby):
+    """Returns the options that name the two sites."""
+    Path("standby").write_text(standby.password)
+    Path("standby").chmod(0o600)
+    rmqha(f"context set west node={standby.endpoints()[0]} user=admin password_file={Path('standby').resolve()}")
+    rmqha("context use mq")
+    sites = "--active mq --standby west"
+    rmqha(f"site setup {sites} --yes", *(f"--active-uri=amqp://{address}" for address in release.endpoints()))
+    return sites
 
 
 def test_full_pods():
-    with imported(LikeBitnami()) as release, Publisher(release) as publisher:
-        for line in ("queue declare lonely", "policy set limit ^none$ max-length=1", "setup export setup.toml"):
+    plugins = "rabbitmq_federation_management"
+    with (LikeCloudPirates(replicas=1, plugins=plugins) as standby, imported(LikeBitnami(plugins=plugins)) as release,
+          Publisher(release) as publisher):
+        for line in ("queue declare lonely", "setup set binding amq.fanout destination=lonely", "policy set limit ^none$ max-length=1",
+                     "setup export setup.toml"):
             rmqha(line)
+        sites = set_up_standby(release, standby)
         Path("policies.toml").write_text(rmqha("policy export").out)
         fillers = [fill(release, pod["status"]) for pod in release.get("pods")["items"]]
         before = statuses(release)
@@ -153,6 +170,11 @@ def test_full_pods():
                 rmqha(line, exits=(0, 1, 2, 3, 69))
         for line in ("monitor bundle --dry-run", "cluster upgrade-check --to 4.2", "failover recover --cluster --dry-run"):
             assert "could get the node killed" in rmqha(line, exits=(1, 3)).flat
+        assert "is active" in rmqha(f"site status {sites}", exits=(0, 1, 3)).flat
+        assert "lonely" in rmqha(f"site plan {sites}", exits=(0, 1))
+        assert "could get the node killed" in rmqha(f"site plan {sites} --extra-bcc ^lonely$", exits=3).flat
+        rmqha("context import kubernetes -n", release.space, "--as", "again")
+        rmqha(f"site remove {sites} --yes")
         assert "cannot ask for confirmation" in rmqha("cluster drain mq-1", exits=1).flat
         assert "lack of memory" in rmqha("failover recover --cluster --yes", exits=1).flat
         assert statuses(release) == before
