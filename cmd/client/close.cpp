@@ -150,7 +150,7 @@ base::ExitCode check_rights(Context& context, management::Whoami const& user, fl
 
 base::ExitCode close_clients(Context& context, CloseOptions const& options)
 {
-    auto const choice = choice_of(context, options.choice);
+    auto choice = choice_of(context, options.choice);
     if (choice.empty()) {
         throw base::Error(
             base::ExitCode::usage, "client close: no connection given",
@@ -158,6 +158,7 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
     }
     session::Management api(context, k_close_time);
     auto const user = api.get(management::path::k_whoami, management::read_whoami, "user");
+    choice.if_exists = choice.if_exists || !sees_all(user, choice); // a name that is not found may be hidden
     auto clients = clients_to_close(context, api, choice);
     auto const done = check_rights(context, user, choice, clients);
     if (clients.empty() && !choice.idle_for && !choice.if_exists) {

@@ -11,6 +11,7 @@
 #include "output/json.hpp"
 #include "policy/pattern.hpp"
 #include "policy/pitfalls.hpp"
+#include "session/tags.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -200,6 +201,13 @@ PolicyConsequences consequences_if_known(Context& context, session::Management& 
 }
 
 /// A patch is refused if the policy has changed since it was read.
+void require_right_for(Context& context, policy::Change const& change)
+{
+    bool const is_own = subject(change).kind == policy::PolicyKind::policy;
+    session::require_tag(context, is_own ? "changing policies" : "changing operator policies",
+                         is_own ? "policymaker" : "administrator");
+}
+
 ExitCode change_policy(Context& context, session::Management& api, policy::Change const& change,
                        SetOptions const& options)
 {
@@ -211,6 +219,7 @@ ExitCode change_policy(Context& context, session::Management& api, policy::Chang
     if (context.dry_run()) {
         return show_preview(context, api, change, options.consent);
     }
+    require_right_for(context, change);
     auto const consequences = consequences_if_known(context, api, change, options.consent);
     if (!is_agreed(context, "", consequences)) {
         context.console.note("nothing changed");
@@ -279,6 +288,7 @@ ExitCode remove(Context& context, SetOptions const& options)
     if (context.dry_run()) {
         return show_preview(context, *api, change, options.consent);
     }
+    require_right_for(context, change);
     auto const consequences = consequences_if_known(context, *api, change, options.consent);
     if (!is_agreed(context, fmt::format("delete {}", policy::title_of(*there)), consequences)) {
         context.console.note("nothing deleted");

@@ -12,6 +12,7 @@
 #include "output/table.hpp"
 #include "safety/rebalance.hpp"
 #include "session/connection.hpp"
+#include "session/tags.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -152,6 +153,7 @@ base::ExitCode rebalance(Context& context, RebalanceOptions const& options)
         answer_rebalance(context, {before, expected, share + " would move", "AFTER (ABOUT)"}, layout);
         return success;
     }
+    session::require_tag(context, "moving leaders", "administrator");
     safety::require_safe_move(context);
     rebalancer.check();
     console.note(share + " would move:\n" +

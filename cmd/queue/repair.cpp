@@ -9,6 +9,7 @@
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "queues/repairer.hpp"
+#include "session/tags.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -131,6 +132,7 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
     }
     bool changed = context.dry_run() && to_do > 0; // would be, then
     if (to_do > 0 && !context.dry_run()) {
+        session::require_tag(context, "changing the members of a queue", "administrator");
         if (!context.confirmed(
                 fmt::format("repair {} {}", base::format_count(to_do), to_do == 1 ? "queue" : "queues"))) {
             console.note("nothing changed");

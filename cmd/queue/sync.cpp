@@ -6,6 +6,7 @@
 #include "output/json.hpp"
 #include "queues/mirror_sync.hpp"
 #include "session/management.hpp"
+#include "session/tags.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -131,6 +132,8 @@ base::ExitCode sync(Context& context, SyncOptions const& options)
     }
     if (chosen.empty()) {
         console.note("every mirror is synchronised: nothing to do");
+    } else if (!context.dry_run()) {
+        session::require_tag(context, "synchronising mirrors", "administrator");
     }
     for (auto const& one : chosen) {
         if (!mirrored(one.queue)) {

@@ -15,6 +15,7 @@
 #include "output/json.hpp"
 #include "output/text.hpp"
 #include "session/management.hpp"
+#include "session/tags.hpp"
 #include "setup/selector.hpp"
 #include "setup/tenant.hpp"
 
@@ -187,6 +188,8 @@ base::ExitCode restart_object(Context& context, ObjectOptions const& options)
     flow::Link const owner{.kind = options.kind == "shovel" ? flow::Link::Kind::shovel : flow::Link::Kind::federation,
                            .vhost = context.settings().vhost,
                            .name = options.name};
+    session::require_tag(context, "restarting a link", "monitoring");
+    session::require_tag(context, "reading the ack-mode of a link", "policymaker");
     auto const mode = flow::get_ack_mode(api, owner);
     auto links = flow::get_links_to_restart(api, owner);
     flow::StoppedLinks stopped;

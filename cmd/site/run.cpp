@@ -2,6 +2,7 @@
 
 #include "base/units.hpp"
 #include "output/json.hpp"
+#include "session/tags.hpp"
 #include "site/trimmer.hpp"
 
 #include <nlohmann/json.hpp>
@@ -20,6 +21,9 @@ base::ExitCode run_site(Context& context, SiteRunOptions const& options)
         throw base::Error(base::ExitCode::usage, "--interval: must be between 1s and 1m");
     }
     site::Pair pair(context, checked(context, options.names), "site run");
+    for (auto* const site : {&pair.active(), &pair.standby()}) {
+        session::require_tag(site->session(), site->title(), "administrator");
+    }
     try {
         site::run_trimmer(pair, options.trim, [&](site::TrimEvent const& event) {
             auto const time = base::format_time(context.clock.wall());

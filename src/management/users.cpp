@@ -56,6 +56,11 @@ Answer<std::vector<User>> read_users_with_hashes(http::Result const& result,
 
 Answer<std::vector<Listener>> read_listeners(http::Result const& result)
 {
+    if (auto const* const response = std::get_if<http::Response>(&result);
+        response != nullptr && response->body == "[]") {
+        return Problem{Problem::Kind::permission,
+                       "user lacks the monitoring tag"}; // the overview has no such column then
+    }
     auto overview = read_overview(result);
     if (auto const* const problem = problem_of(overview)) {
         return *problem;

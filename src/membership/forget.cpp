@@ -271,7 +271,9 @@ procedure::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wa
     auto const& leaver = facts.nodes.node(facts.leaver);
     auto const* const peer = speaker_of(facts);
     if (peer == nullptr) {
-        return Stuck{leaver.name, "no other member of its cluster is running, or none can be reached",
+        return Stuck{leaver.name,
+                     "no other member of its cluster is running, or none can be reached" +
+                         (leaver.unreached.empty() ? "" : ": " + leaver.unreached),
                      "Bring the others back first: rmqha failover recover --cluster"};
     }
     if (!contains(peer->members, leaver.name)) {

@@ -5,6 +5,7 @@
 #include "base/json.hpp"
 #include "management/fields.hpp"
 #include "policy/export.hpp"
+#include "session/tags.hpp"
 #include "setup/form.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pending.hpp"
@@ -26,7 +27,7 @@ bool is_for_policymakers(Kind kind)
 
 std::string needed_tag(Kind kind)
 {
-    return fmt::format("requires the tag {}", is_for_policymakers(kind) ? "policymaker" : "administrator");
+    return is_for_policymakers(kind) ? "policymaker" : "administrator";
 }
 
 /// Builds definitions from the lists of the management API, which has filtered them by the user's permissions.
@@ -178,7 +179,7 @@ ClusterState get_tenant_setup(session::Management& api, management::Whoami const
 void require_tag(bool is_allowed, std::string const& job, Kind kind)
 {
     if (!is_allowed) {
-        throw base::Error(base::ExitCode::denied, job + " " + needed_tag(kind), "Log in as a user who has it.");
+        throw session::missing_tag(job, needed_tag(kind));
     }
 }
 
@@ -230,7 +231,8 @@ std::vector<Obstacle> leave_out_hidden(Desired& desired, ClusterState const& act
         }
     }
     for (auto const kind : kinds) {
-        obstacles.push_back({fmt::format("{}s", form_of(kind).word), "not compared: reading them " + needed_tag(kind),
+        obstacles.push_back({fmt::format("{}s", form_of(kind).word),
+                             "not compared: reading them requires the tag " + needed_tag(kind),
                              "Move them to a file of their own, for a user who has that tag."});
     }
     return obstacles;
@@ -243,9 +245,10 @@ void refuse_without_rights(Plan& plan, management::Whoami const& user)
         if (!may_change(user, id.kind)) {
             std::vector<std::string> fields;
             std::ranges::transform(change.fields, std::back_inserter(fields), &FieldChange::name);
-            plan.obstacles.push_back({title_of(id),
-                                      fmt::format("changing its {} {}", fmt::join(fields, ", "), needed_tag(id.kind)),
-                                      "Make the file agree with the broker, or ask who runs the broker."});
+            plan.obstacles.push_back(
+                {title_of(id),
+                 fmt::format("changing its {} requires the tag {}", fmt::join(fields, ", "), needed_tag(id.kind)),
+                 "Make the file agree with the broker, or ask who runs the broker."});
         }
         return !may_change(user, id.kind);
     });

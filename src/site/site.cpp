@@ -5,6 +5,7 @@
 #include "health/object.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
+#include "session/tags.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -120,7 +121,15 @@ std::optional<std::string> Site::parameter(std::string const& name)
     constexpr auto k_timeout = std::chrono::seconds(8); // this is how a dead site is noticed
     auto& client = api();
     client.limit(session(), k_timeout);
-    auto const answer = client.find_json(parameter_path(name), fmt::format("global parameter \"{}\"", name));
+    nlohmann::json answer;
+    try {
+        answer = client.find_json(parameter_path(name), fmt::format("global parameter \"{}\"", name));
+    } catch (base::Error const& error) {
+        if (error.code() == base::ExitCode::denied) {
+            session::require_tag(session(), "a pair of sites", "administrator");
+        }
+        throw;
+    }
     if (answer.is_null()) {
         return std::nullopt;
     }
