@@ -814,6 +814,33 @@ files work, and so do dry runs, but these do not count the matches of *--where*.
 *RMQHA\_READ\_ONLY*=true does the same with any context or nodes; nothing lifts the key. It guards against mistakes
 only: nodes that are given with *--node* do not use the context. For a limit that holds, use a user with fewer rights.
 
+# RIGHTS
+
+What each command needs besides a permission in the vhost. The tags _policymaker_ and _monitoring_ include _management_, and
+_administrator_ includes all. Without its right, a command names it, and changes nothing.
+
+_nothing_
+	No tag: *connect*, *publish*, *consume*. No login: *completion*, *context*, *setup schema*, *bench report*,
+	*failover history*, *cluster init*, *cluster tls init*, and the commands for local clusters: *cluster up*, *cluster down*,
+	*cluster list*, *cluster kill*, *cluster stop*, *cluster restart*, *cluster pause*, *cluster resume*, *cluster ctl*.
+
+_management_
+	*queue*, *policy*, *setup*, *client*, *bench*, *monitor*, *cluster status* and *failover run*, except as below. They say
+	what they could not see. For a single vhost, set *only\_vhost* in the context.
+
+_policymaker_
+	*policy set*, *policy set-ha*, *policy delete*, *policy apply*.
+
+_monitoring_
+	*failover detect*, *failover can-stop*, *monitor usage*, *cluster upgrade-check*, *cluster tls check*; and *setup restart*,
+	which needs _policymaker_ too.
+
+_administrator_
+	*queue rebalance*, *queue repair*, *queue sync*, *setup backup*, *setup restore*, *cluster secure*, *site*.
+
+_hosts_
+	The tag _monitoring_, and a way to the nodes' hosts (see NODE HOSTS): the rest of *failover* and *cluster*.
+
 # NODES
 
 Write a node as _HOST[:PORT]_, followed by any of these settings, separated by commas. In the configuration

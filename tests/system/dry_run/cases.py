@@ -10,6 +10,7 @@ class Case:
     endless: bool = False  # it is stopped once it has looked at the cluster three times
     terminal: bool = False
     mirrors: bool = False  # it only has something to change up to RabbitMQ 3.13
+    is_hidden: bool = False  # its object is one that the tag management does not show
 
 
 def reads(line, **more):
@@ -55,7 +56,8 @@ CASES = [
     reads("failover diagnose"),
     reads("failover history"),
 
-    *(tested_elsewhere(f"site {name}") for name in ("plan", "setup", "status", "switch", "rejoin", "remove")),
+    *(tested_elsewhere(f"site {name} --active three --standby four")
+      for name in ("plan", "setup", "status", "switch", "rejoin", "remove")),
     refuses("site run --active three --standby four"),
 
     reads("cluster status"),
@@ -107,13 +109,13 @@ CASES = [
     refuses("monitor check END-TO-END"),
 
     plans("bench report -o report.html {data}/bench/run.json"),
-    *(refuses(f"bench {verb}") for verb in ("run", "compare", "replication", "stress", "connections", "agent")),
+    *(refuses(f"bench {verb}") for verb in ("run", "compare", "replication", "stress", "connections --count 2 --hold 1ms", "agent")),
 
     reads("queue list", needs="make_queues"),
     reads("queue status jobs"),
     reads("queue why jobs"),
     reads("client list"),
-    plans("client close bystander", needs="connect_a_client"),
+    plans("client close bystander", needs="connect_a_client", is_hidden=True),
     plans("queue declare new"),
     plans("queue delete jobs"),
     plans("queue purge jobs"),
@@ -138,10 +140,11 @@ CASES = [
     plans("policy set-ha ha '^spare$' --mode all", mirrors=True),
     plans("policy delete limit"),
 
-    reads("setup list users"),
+    reads("setup list users", is_hidden=True),
+    reads("setup list queues"),
     plans("setup set exchange events type=topic"),
     plans("setup delete queue jobs", needs="make_queues"),
-    tested_elsewhere("setup restart"),
+    tested_elsewhere("setup restart shovel out"),
     reads("setup schema"),
     reads("setup plan setup.toml --prune"),
     reads("setup diff setup.toml three"),

@@ -1,6 +1,7 @@
 """A user's home folder, and a vhost of a local cluster of three nodes that they reach through the witness."""
 import json
 import os
+import re
 import shutil
 import socket
 from pathlib import Path
@@ -26,6 +27,7 @@ class Scene:
         self.folder, self.nodes, self._api = cluster.folder, cluster.nodes, cluster.api
         for name in (self.vhost, self.vhost + "-new"):
             Vhost(cluster, name).create()
+            cluster.add_user("tenant", cluster.password, name, tags="management")
         self.refusing = idle_socket()
         self.runs, self.host_changes = 0, self.work / "changes"
         (self.work / "answers").mkdir()
@@ -64,10 +66,13 @@ class Scene:
         down = node(4, *[self.refusing.getsockname()[1]] * 3)
         zoned = [f'{one[:-1]}, zone = "{zone}"}}' for one, zone in zip(nodes, "abc")]
         login = f'user = "rmqha"\npassword_file = "{self.folder}/password"\nvhost = "{self.vhost}"\n'
+        contexts = (f'current = "three"\n[contexts.three]\n{login}nodes = [{", ".join(nodes)}]\n'
+                    f'[contexts.zoned]\n{login}nodes = [{", ".join(zoned)}]\n'
+                    f'[contexts.four]\n{login}nodes = [{", ".join(nodes + [down])}]\n')
         files = {
-            ".config/rmqha/config.toml": f'current = "three"\n[contexts.three]\n{login}nodes = [{", ".join(nodes)}]\n'
-                                         f'[contexts.zoned]\n{login}nodes = [{", ".join(zoned)}]\n'
-                                         f'[contexts.four]\n{login}nodes = [{", ".join(nodes + [down])}]\n',
+            ".config/rmqha/config.toml": contexts,
+            "read-only.toml": contexts.replace(login, login + "read_only = true\n"),
+            "tenant.toml": re.sub(r"mq\d", "provider", contexts.replace('user = "rmqha"', 'user = "tenant"')),
             "cluster.toml": '[cluster]\nname = "formed"\n',
             **{f"tls/{name}": "text\n" for name in ("ca.pem", "tls.conf", "127.0.0.1/cert.pem", "127.0.0.1/key.pem")},
             "policies.toml": '[[policies]]\nname = "limit"\npattern = "^jobs$"\ndefinition = {max-length = 1}\n',

@@ -2,10 +2,14 @@
 
 The commands come from the program itself: each needs a case in cases.py. A case that plans also runs without --dry-run,
 and must then try to change something: that proves its arguments, and that the witness sees such a change.
+
+The same cases run without --dry-run in a read-only context, and as a user with the tag management and no
+way to the hosts.
 """
 import fcntl
 import os
 import pty
+import re
 import signal
 import struct
 import subprocess
@@ -14,7 +18,7 @@ import termios
 import pytest
 
 from lab.cluster import Cluster
-from lab.program import commands_of
+from lab.program import ROOT, commands_of
 from lab.proxy import in_background
 from lab.wait import wait_until
 from system.dry_run.cases import CASES
@@ -76,12 +80,66 @@ def test_every_command_has_a_case(program):
             if not any(tuple(case.line.split()[:len(command)]) == command for case in CASES)] == []
 
 
-@pytest.mark.parametrize("case", [case for case in CASES if case.kind != "elsewhere"], ids=lambda case: case.line)
-def test_nothing_changes(scene, case):
+def listed_rights():
+    """By the words that begin a command: what the table of rmqha(1) says that it needs."""
+    section = (ROOT / "man/rmqha.1.scd").read_text().split("\n# RIGHTS\n")[1].split("\n# ")[0]
+    return {tuple(command.split()): right for right, text in re.findall(r"^_(\w+)_\n((?:\t.*\n)+)", section, re.MULTILINE)
+            for command in re.findall(r"\*([a-z][a-z\s-]+)\*", text)}
+
+
+def right_for(words):
+    rights = listed_rights()
+    return rights[max((command for command in rights if tuple(words[:len(command)]) == command), key=len)]
+
+
+def test_the_manual_has_the_rights_of_every_command(program):
+    commands = commands_of(program)
+    assert all(right_for(command) for command in commands)
+    assert [listed for listed in listed_rights() if not any(one[:len(listed)] == listed for one in commands)] == []
+
+
+@pytest.fixture(params=CASES, ids=lambda case: case.line, scope="module")
+def case(request, scene):
+    """All tests of one case run before the next, which may need a cluster that has changed."""
+    case = request.param
     if case.mirrors and scene.cluster.version >= (4, 0):
         pytest.skip("RabbitMQ 4 has no mirrors")
     while scene.unmet_needs and CASES.index(scene.unmet_needs[0]) <= CASES.index(case):
         getattr(scene, scene.unmet_needs.pop(0).needs)()
+    return case
+
+
+def in_cluster(changes):
+    """Without files and alerts."""
+    return [change for change in changes if not change.startswith(("file ", "HTTP POST /api/v2/alerts"))]
+
+
+def check_read_only(scene, case):
+    status, output, changes = try_case(scene, case, "--config", "read-only.toml")
+    assert not in_cluster(changes)
+    assert status != 77 or ("is read-only" in output and not scene.witness.requests), output
+    assert status != 77 or case.kind != "reads"
+
+
+def check_rights(scene, case):
+    right = right_for(case.line.split())
+    status, output, changes = try_case(scene, case, "--config", "tenant.toml")
+    if right in ("nothing", "management"):
+        assert (status == 77) == case.is_hidden, output
+    else:
+        assert not in_cluster(changes) and status, output
+        assert re.search(r"\b(monitoring|policymaker|administrator)\b|Permission denied", output), output
+
+
+def test_command(scene, case):
+    if case.line != "cluster up":  # it would start one
+        check_read_only(scene, case)
+        check_rights(scene, case)
+    if case.kind != "elsewhere":
+        check_dry_run(scene, case)
+
+
+def check_dry_run(scene, case):
     status, output, changes = try_case(scene, case, "--dry-run")
     assert not changes
     if case.kind == "refuses":
