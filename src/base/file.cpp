@@ -148,7 +148,8 @@ void make_folders(fs::path const& folder)
 std::optional<std::string> read_file(fs::path const& path, ExitCode unreadable)
 {
     constexpr std::size_t k_most = 64U << 20U;
-    Fd const fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    // After sudo -u, a pipe belongs to another user, and cannot be opened again.
+    Fd const fd(path == "/dev/stdin" ? ::fcntl(0, F_DUPFD_CLOEXEC, 0) : ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!fd) {
         if (errno == ENOENT || errno == ENOTDIR) {
             return std::nullopt;
