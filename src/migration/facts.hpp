@@ -63,8 +63,8 @@ struct Facts {
     std::set<std::string> relayed{};             ///< queues of either vhost to which a killed move has left its relay
     std::optional<std::uint64_t> queue_room{};   ///< how many more queues max-queues allows in the source, if it is set
     std::optional<std::uint64_t> connection_room{}; ///< the same of max-connections, at both ends; 0 if not known
-    base::Duration round_trip{};                 ///< of a request that costs the broker next to nothing
-    std::size_t nodes = 1;                       ///< of the target, at least
+    base::Duration round_trip{};                    ///< of a request that costs the broker next to nothing
+    std::size_t nodes = 1;                          ///< of the target, at least
     bool may_set_policies = true;
     bool relaxed = false; ///< brokers accept declares with other arguments: see k_relaxed_setting
     std::optional<std::int64_t> delivery_limit{}; ///< chosen for the quorum queues; k_unlimited: none

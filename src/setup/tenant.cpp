@@ -55,7 +55,7 @@ public:
         add(Kind::queue, m_api.get(path("queues")),
             [](json const& one) { return management::truth(one, "exclusive") != true; });
         add(Kind::binding, m_api.get(path("bindings")),
-            [](json const& one) { return one.value("source", json()) != ""; });
+            [](json const& one) { return !one.contains("source") || !management::text(one, "source").empty(); });
     }
 
     /// With their limits and policies.

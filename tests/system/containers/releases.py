@@ -153,8 +153,8 @@ def test_full_pods():
     plugins = "rabbitmq_federation_management"
     with (LikeCloudPirates(replicas=1, plugins=plugins) as standby, imported(LikeBitnami(plugins=plugins)) as release,
           Publisher(release) as publisher):
-        for line in ("queue declare lonely", "setup set binding amq.fanout destination=lonely", "policy set limit ^none$ max-length=1",
-                     "setup export setup.toml"):
+        for line in ("queue declare lonely", "setup set binding amq.fanout destination=lonely",
+                     "policy set limit ^none$ max-length=1", "setup export setup.toml"):
             rmqha(line)
         sites = set_up_standby(release, standby)
         Path("policies.toml").write_text(rmqha("policy export").out)

@@ -109,7 +109,8 @@ CASES = [
     refuses("monitor check END-TO-END"),
 
     plans("bench report -o report.html {data}/bench/run.json"),
-    *(refuses(f"bench {verb}") for verb in ("run", "compare", "replication", "stress", "connections --count 2 --hold 1ms", "agent")),
+    *(refuses(f"bench {verb}") for verb in ("run", "compare", "replication", "stress", "agent")),
+    refuses("bench connections --count 2 --hold 1ms"),
 
     reads("queue list", needs="make_queues"),
     reads("queue status jobs"),
