@@ -3,10 +3,12 @@
 #include "base/broker_tool.hpp"
 #include "base/connection_options.hpp"
 #include "base/error.hpp"
+#include "base/not_found.hpp"
 #include "health/detection.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
 #include "output/console.hpp"
+#include "queues/choice.hpp"
 #include "session/session.hpp"
 
 #include <fmt/format.h>
@@ -108,6 +110,13 @@ void check_visible(session::Session& session, View const& view)
         throw base::Error(base::ExitCode::denied, fmt::format("vhost \"{}\": this user may not see its queues", vhost),
                           "Any permission in the vhost is enough. To see the user's permissions: " +
                               base::tool_line({"rabbitmqctl", "list_user_permissions"}, {session.credentials().user}));
+    }
+    if (std::ranges::none_of(view.queues, [&](Listed const& one) { return one.queue.vhost == vhost; })) {
+        try { // the list of all queues leaves out a vhost without a word
+            require_permission(session, vhost);
+        } catch (base::NotFound const&) { // it has no queues, then
+            return;
+        }
     }
 }
 

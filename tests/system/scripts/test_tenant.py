@@ -84,6 +84,8 @@ def test_what_is_hidden_is_named_once(cluster, vhost, neighbour):
     assert said.count("not compared") == 2 and "theirs" not in said
     assert not vhost.queue_types() and (cluster.api("GET", "permissions"), neighbour.definitions()) == before
     vhost.rmqha("setup apply - --prune-cluster --yes", stdin=everything, exits=77)
+    fill(vhost, "own", 0)
+    vhost.rmqha("queue list --vhost", neighbour.name, exits=77)
     for line in ("setup delete queue theirs", "queue delete theirs", "policy delete theirs", "setup delete user rmqha"):
         vhost.rmqha(line, "--vhost", neighbour.name, "--if-exists", "--yes", exits=77)
 
