@@ -21,7 +21,8 @@ void add_client_choice(Command command, ClientChoiceOptions& options, Effect eff
                              ? "only the connections that have carried nothing but heartbeats for this long"
                              : "only the connections that have carried nothing but heartbeats for this long; waiting "
                                "consumers stay, unless CONNECTION or --queue names them");
-    add_only_vhost(command, options.vhosts, "only the connections to this vhost");
+    add_only_vhost(command, options.vhosts, "only the connections to this vhost",
+                   [&options](Context&) { return options.queue.empty(); });
     if (effect != Effect::reads) {
         user.refuse_empty();
         queue.refuse_empty();

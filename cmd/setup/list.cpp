@@ -271,7 +271,11 @@ void add_setup_list(Command setup)
     listing.add_text("name", options->name, "NAME", k_object_name_help);
     listing.add_text("fields", options->conditions, "KEY=VALUE",
                      "list only objects with this value, which may be \"\"");
-    add_only_vhost(listing, options->vhosts, "list only the objects of this vhost", std::not_fn(is_vhost_given));
+    add_only_vhost(listing, options->vhosts, "list only the objects of this vhost", [](Context& context) {
+        auto const& settings = context.settings();
+        return !context.is_typed("--vhost") &&
+               (settings.vhost == "/" || std::ranges::count(settings.only_vhosts, settings.vhost) > 0);
+    });
     add_list_options(listing, options->style, {});
     listing.set_examples({{"rmqha setup list users", "with their tags and limits"},
                           {"rmqha setup list permissions shop", "those of one user, in all vhosts"},

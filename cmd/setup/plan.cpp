@@ -67,6 +67,12 @@ SetupRun prepare(Context& context, session::Management& api, setup::Setup const&
         throw base::Error(ExitCode::usage, "--prune-cluster: reaches beyond the vhosts of --only-vhost or only_vhost",
                           "Use --prune.");
     }
+    if (auto const& target = request.source.to_vhost; target && !request.vhosts.has(*target)) {
+        throw base::Error(
+            ExitCode::usage,
+            fmt::format(R"(--to-vhost: "{}" is not among the vhosts of --only-vhost or only_vhost)", *target),
+            "They limit where changes are made. Name it with --only-vhost too.");
+    }
     auto run = begin_run(context, api, request.planning);
     run.notes = files.commands;
     auto desired = setup::desired_of(context, files, run.actual, setup::Listing::partial);

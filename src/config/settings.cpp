@@ -289,8 +289,8 @@ Settings resolve(std::vector<Source> const& sources)
     }
     if (auto const* const only = merged.find("only_vhost")) {
         settings.only_vhosts = only->texts;
-        if (only->texts.size() == 1 && merged.find("vhost") == nullptr) {
-            settings.vhost = only->text();
+        if (!only->texts.empty() && merged.find("vhost") == nullptr) {
+            settings.vhost = only->texts.front();
         }
     }
     for (auto const& source : sources) {

@@ -50,7 +50,10 @@ void add_usage_problems(Evidence const& evidence, std::vector<Problem>& out)
                        .evidence = text,
                        .remedy = fmt::format("look for a leak, or raise the limit: rmqha {} list {} {}",
                                              things == "queues" ? "queue" : "client",
-                                             limit.is_of_user ? "--of-user" : "--vhost", base::shell_word(limit.owner)),
+                                             limit.is_of_user     ? "--of-user"
+                                             : things == "queues" ? "--vhost"
+                                                                  : "--only-vhost",
+                                             base::shell_word(limit.owner)),
                        .vhost = limit.is_of_user ? "" : limit.owner});
     }
 }

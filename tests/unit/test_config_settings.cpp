@@ -187,13 +187,13 @@ TEST_CASE("no stronger source lifts read_only", "[config]")
     CHECK_FALSE(resolve({file(off)}).read_only);
 }
 
-TEST_CASE("a single only_vhost is also the default vhost", "[config]")
+TEST_CASE("the first only_vhost is also the default vhost", "[config]")
 {
     Values const one{{"only_vhost", {"shop"}}};
     CHECK(resolve({file(one)}).vhost == "shop");
     CHECK(resolve({flags({{"vhost", {"test"}}}), file(one)}).vhost == "test");
     auto const two = resolve({file({{"only_vhost", {"shop", "test"}}})});
-    CHECK(two.vhost == "/");
+    CHECK(two.vhost == "shop");
     CHECK(two.only_vhosts == std::vector<std::string>{"shop", "test"});
 }
 

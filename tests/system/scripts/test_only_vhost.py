@@ -46,8 +46,11 @@ def test_commands_that_change(cluster, vhost, other, limited):
         files = files.replace("queues = []", "") if command == "policy" else files
         assert "leaving out" in limited(command, "apply", "-", "--prune", "--yes", stdin=files).err
     assert not vhost.queue_types() and not cluster.api("GET", f"policies/{vhost.path}") and other.definitions() == before
+    assert "--to-vhost" in limited("setup apply - --to-vhost", other.name, stdin="queues = []", exits=64).err
+    other.client.subscribe("deep", 1)
+    wait_until("its consumer is listed", lambda: other.name in limited("client list --queue deep --vhost", other.name).out)
     limited("queue rebalance --yes", exits=77)
     assert f'1 to vhost "{other.name}"' in cluster.rmqha("client close --of-user rmqha --dry-run").out
     assert f'closed 1 connection to vhost "{vhost.name}"' in limited("client close --of-user rmqha --yes").out
-    assert other.client.ready("deep") == 30
+    assert other.client.ready("deep") == 29
     vhost.forget_client()
