@@ -289,7 +289,7 @@ rabbitmqctl(8) for those.
 	@help. See *--if-empty*.
 
 *--only-empty*
-	@help. *--verbose* says why each is kept. A queue whose messages cannot be counted is still an error.
+	@help. Exclusive queues are skipped too; *--verbose* says why each is kept. A queue whose messages cannot be counted is still an error.
 
 *--only-unused*
 	@help.

@@ -176,7 +176,18 @@ std::string question(std::vector<Doomed> const& chosen, Consequences const& cons
                        current ? "" : ", as of up to 5s ago");
 }
 
-/// For --only-empty and --only-unused.
+/// For --only-empty and --only-unused, a figure that may be seconds old is reason enough to keep a queue.
+std::string why_unselected(Doomed const& one, RemoveOptions const& options)
+{
+    auto const& queue = one.queue;
+    if (options.only_empty && (one.messages.lower_bound() > 0 || queue.messages_unacknowledged > 0U)) {
+        return "it is not empty";
+    }
+    bool const is_used = (options.only_unused && queue.consumers > 0U) ||
+                         (queue.exclusive && (options.only_empty || options.only_unused));
+    return is_used ? "it is in use" : "";
+}
+
 void drop_unselected(Context& context, std::vector<RemovalOutcome>& outcomes, RemoveOptions const& options)
 {
     std::erase_if(outcomes, [&](RemovalOutcome const& one) {
@@ -357,6 +368,7 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
                                     : std::map<std::string, std::string>{};
     std::erase_if(chosen, [&](Doomed const& one) {
         auto why = queues::unmet_condition(one, options, options.save.has_value());
+        why = why.empty() ? why_unselected(one, options) : why;
         why = why.empty() ? awaited[one.queue.name] : why;
         if (!why.empty()) {
             spared.push_back({.doomed = one, .problem = why, .is_unmet = true});

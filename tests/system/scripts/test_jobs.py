@@ -147,8 +147,12 @@ def test_nightly_clean_up(vhost):
         vhost.client.channel.basic_get("held." + kind)
         vhost.client.subscribe("used." + kind, 1)
     fill(vhost, "stream", 0, {"x-queue-type": "stream"})
+    vhost.client.channel.queue_declare("private", exclusive=True)
     before = set(vhost.queue_types())
     line = "queue delete --pattern . --only-empty --only-unused --yes"
+    wait_until("the statistics have the consumers", lambda: all(
+        vhost.cluster.api("GET", f"queues/{vhost.path}/used.{kind}").get("consumers") for kind in ("classic", "quorum")))
+    assert {one["name"] for one in vhost.rmqha.json(line, "--dry-run")["queues"]} == {"old.classic", "old.quorum"}
     assert [vhost.rmqha.json(line)["changed"] for _ in range(2)] == [True, False]
     assert before - set(vhost.queue_types()) == {"old.classic", "old.quorum"}
 
