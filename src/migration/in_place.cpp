@@ -133,9 +133,9 @@ private:
         auto const failures = m_vhost.run(chosen.size(), [&](std::size_t index) {
             try {
                 step(*chosen[index]);
-            } catch (QueueLimitReached const&) {
+            } catch (QueueLimitReached const& refusal) { // the broker is well, so the others are still tried
                 chosen[index]->result.lacks_room = true;
-                throw;
+                chosen[index]->fail(refusal);
             }
         });
         for (std::size_t index = 0; index < chosen.size(); ++index) {
