@@ -185,7 +185,7 @@ Of a durable classic queue without a mirror, it shows how many messages are not 
 *--wait* leaves these parts out.
 
 A queue that is named is counted; *--pattern* and long lists show the broker's statistics, which are up to ten seconds old. So is the
-length of a quorum queue, unless the user is an administrator and the queue has no expiry.
+length of a quorum queue, if the queue has an expiry, or the user has the tag monitoring and is no administrator.
 
 From RabbitMQ 3.13.7 on, it also shows the state of each quorum queue member, and how many log entries the member
 still has to apply. This requires the nodes of all members to be running. It reveals members that have crashed on a

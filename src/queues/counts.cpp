@@ -24,8 +24,9 @@ std::set<std::string> declarable(session::Session& session, std::vector<health::
     }
     try {
         session::Management api(session, session.clock.now() + k_count_timeout);
-        if (std::ranges::count(api.get(management::path::k_whoami, management::read_whoami, "user").tags,
-                               "administrator") == 0) {
+        // A user for monitoring has no permission to declare, and the broker would log each refusal.
+        if (auto const user = api.get(management::path::k_whoami, management::read_whoami, "user");
+            user.may_monitor() && !user.is_administrator()) {
             return names;
         }
         auto const& vhost = queues.front().vhost;
