@@ -169,7 +169,7 @@ SetupComparison compare_setups(Desired wanted, ClusterState const& actual, PlanO
     options.version = actual.version;
     settle_passwords(compared.desired.objects, actual.setup.objects);
     auto visible = actual.tenant ? compared.desired : Desired{};
-    auto const hidden = leave_out_hidden(visible, actual);
+    auto const hidden = leave_out_hidden(visible, actual, options);
     auto const& desired = actual.tenant ? visible : compared.desired;
     compared.plan = plan_of(desired, actual.setup, options);
     if (actual.tenant) {

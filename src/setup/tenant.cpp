@@ -204,12 +204,17 @@ std::string hidden_text(Desired const& state)
     return text + "other vhosts";
 }
 
-std::vector<Obstacle> leave_out_hidden(Desired& desired, ClusterState const& actual)
+std::vector<Obstacle> leave_out_hidden(Desired& desired, ClusterState const& actual, PlanOptions const& options)
 {
     auto const visible = vhosts_of(actual.setup);
     std::set<std::string> vhosts(desired.policies.vhosts.begin(), desired.policies.vhosts.end());
     vhosts.insert(desired.policies.missing_vhosts.begin(), desired.policies.missing_vhosts.end());
     std::set<Kind> kinds;
+    for (auto const kind : actual.setup.hidden_kinds) { // an empty list asks for deletions
+        if (options.prune && desired.kinds.contains(kind) && !form_of(kind).vhost.empty()) {
+            kinds.insert(kind);
+        }
+    }
     std::erase_if(desired.objects, [&](Object const& one) {
         if (!one.id.vhost.empty() && !visible.contains(one.id.vhost)) {
             vhosts.insert(one.id.vhost);

@@ -26,7 +26,7 @@ void require_visible(std::set<std::string> const& vhosts, Desired const& state);
 std::string hidden_text(Desired const& state);
 
 /// Removes what the tenant of `actual` cannot compare, and returns one obstacle for each such kind or vhost. Pure.
-std::vector<Obstacle> leave_out_hidden(Desired& desired, ClusterState const& actual);
+std::vector<Obstacle> leave_out_hidden(Desired& desired, ClusterState const& actual, PlanOptions const& options);
 
 /// Turns the changes that the user may not make into obstacles. Pure.
 void refuse_without_rights(Plan& plan, management::Whoami const& user);

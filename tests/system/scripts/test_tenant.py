@@ -81,7 +81,7 @@ def test_what_is_hidden_is_named_once(cluster, vhost, neighbour):
     fill(vhost, "later", 0)
     before = cluster.api("GET", "permissions"), neighbour.definitions()
     said = vhost.rmqha("setup apply - --prune --yes", stdin=everything, exits=3).flat
-    assert said.count("not compared") == 2 and "theirs" not in said
+    assert said.count("not compared") == 3 and "topic permissions" in said and "theirs" not in said
     assert not vhost.queue_types() and (cluster.api("GET", "permissions"), neighbour.definitions()) == before
     vhost.rmqha("setup apply - --prune-cluster --yes", stdin=everything, exits=77)
     fill(vhost, "own", 0)
