@@ -25,6 +25,7 @@ struct Cluster {
     std::set<std::string> running{};
     std::string user{}; ///< who asks
     bool is_administrator = false;
+    std::vector<std::string> login_failures{}; ///< of this user over AMQP, in the broker's words
     std::chrono::seconds counted_for = Facts{}.counted_for;
     std::chrono::seconds uptime = BacklogFacts{}.uptime; ///< see BacklogFacts
     /// Reads `dropped` if that is empty, which takes long on a large cluster. May be null.

@@ -70,6 +70,14 @@ std::optional<management::Problem> add_usage(std::vector<UsageLimit>& limits, Cl
     }
     for (auto& limit : limits) {
         limit.used = usage[{limit.is_of_user, limit.owner, limit.key}];
+        // Without the tag monitoring, the connections of other users are not listed.
+        auto const shows_it = [&](std::string const& failure) {
+            return failure.find("access to vhost '" + limit.owner + "' refused") != std::string::npos &&
+                   failure.find("connection limit (") != std::string::npos;
+        };
+        if (!limit.is_of_user && limit.key == k_connections && std::ranges::any_of(cluster.login_failures, shows_it)) {
+            limit.used = std::max(limit.used, limit.most);
+        }
     }
     return problem;
 }

@@ -149,6 +149,9 @@ std::shared_ptr<flow::Report const> FlowObserver::examine(Snapshot const& snapsh
     }
 
     Asker asker(answers.nodes, collecting, transport, stop);
+    for (auto const& node : snapshot.nodes) {
+        cluster.login_failures.push_back(node.amqp.reason);
+    }
     cluster.is_administrator = asker.has_tag("administrator");
     auto report = flow::examine(cluster, history, m_thresholds, request,
                                 [&](std::vector<std::string> const& paths) { return asker.ask(paths); });

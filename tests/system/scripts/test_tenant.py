@@ -4,7 +4,7 @@ import uuid
 import pytest
 
 from lab.cluster import Cluster
-from lab.hosted import PROVIDER_CONF, HostedVhost
+from lab.hosted import LIMITS, PROVIDER_CONF, HostedVhost
 from lab.wait import wait_until
 from lab.witness import Vhost
 from system.scripts.queues import fill, numbers_in
@@ -189,3 +189,9 @@ def test_migration_leaves_room_for_an_application(cluster, vhost, cleanup):
         requests += 1
     migration.finish()
     assert requests and all(vhost.queue_types()[name] == "quorum" and numbers_in(vhost, name) == [0, 1, 2] for name in names)
+
+
+def test_connections_of_others_reach_the_limit(cluster, vhost, cleanup):
+    for _ in range(LIMITS["max-connections"]):
+        cleanup.callback(cluster.connect(vhost.name).close)
+    assert "LIMIT-REACHED" in vhost.rmqha("monitor check --only-vhost", vhost.name, exits=1).out
