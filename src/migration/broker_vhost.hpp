@@ -41,6 +41,10 @@ public:
     base::TimePoint now() override;
     void pause(base::milliseconds time) override;
 
+    /// Throws Error(denied) unless the user may read and write these queues and their spare queues, and bind them as
+    /// they are bound. Changes nothing.
+    void require_permissions(std::vector<std::string> const& queues);
+
     /// For the next calls of run(). A move shows its progress only when it runs alone.
     void set_order(session::Workers::Order order) { m_order = order; }
     Pass move_to(BrokerVhost& target, Mover::Queues const& queues, Expect expect);

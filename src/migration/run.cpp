@@ -192,6 +192,7 @@ bool Run::run_batches(Replacing const& replacing, Plan const& plan, std::vector<
 {
     auto workers = workers_for(m_source, plan);
     BrokerVhost vhost(workers, m_source, m_mover, plan.workload);
+    vhost.require_permissions(queues);
     vhost.declare(plan.declarations);
     if (plan.workload.default_exchange_used == false) {
         OwnMessages(m_source.settings()).begin_run();

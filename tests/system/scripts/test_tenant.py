@@ -195,3 +195,12 @@ def test_connections_of_others_reach_the_limit(cluster, vhost, cleanup):
     for _ in range(LIMITS["max-connections"]):
         cleanup.callback(cluster.connect(vhost.name).close)
     assert "LIMIT-REACHED" in vhost.rmqha("monitor check --only-vhost", vhost.name, exits=1).out
+
+
+def test_migration_does_not_begin_without_the_right_to_bind(vhost):
+    fill(vhost, "app.q", 3)
+    vhost.client.channel.queue_bind("app.q", "amq.topic", "key")
+    before = vhost.definitions()
+    narrow = vhost.login("management", {"configure": ".*", "write": ".*", "read": "^(app|rmqha)"})
+    assert "amq.topic" in narrow(MIGRATE, exits=77).flat
+    assert vhost.definitions() == before and numbers_in(vhost, "app.q") == [0, 1, 2]
