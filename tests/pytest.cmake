@@ -17,7 +17,7 @@ endfunction()
 add_pytest(basics basics system/basics)
 
 # CI runs all of these,
-foreach(suite access catalog dry-run upgrade)
+foreach(suite access catalog dry-run)
     string(REPLACE - _ directory ${suite})
     add_pytest(${suite} ${suite}-main system/${directory})
 endforeach()
@@ -25,7 +25,7 @@ add_pytest(twin twin-main oracles/twin)
 add_pytest(definitions-oracle definitions-oracle-main oracles/definitions)
 
 # a part of these,
-foreach(suite flow moving sites)
+foreach(suite flow moving sites upgrade)
     add_pytest(${suite}.main ${suite}-main system/${suite} -m main)
     add_pytest(${suite} ${suite} system/${suite} -m "not main and not current")
 endforeach()
