@@ -1,9 +1,10 @@
-#include "queues/choice.hpp"
-
 #include "base/error.hpp"
+#include "management/request.hpp"
+#include "queues/choice.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
 #include "support/fake_context.hpp"
+#include "support/fake_network.hpp"
 #include "support/health_samples.hpp"
 
 using namespace rmqha;
@@ -30,7 +31,9 @@ TEST_CASE("nodes in maintenance are told from others that run")
 
 TEST_CASE("queues that the user may not see are not called absent")
 {
-    test::FakeContext context({});
+    test::FakeNetwork network;
+    network.http.answer("/api/whoami", 200, R"({"name":"app","tags":["management"]})");
+    test::FakeContext context({{.host = "127.0.0.1", .port = 1, .management_port = 2, .name = {}}}, network);
     auto snapshot = test::healthy_snapshot();
     snapshot.queues.emplace();
     auto const code_for = [&](queues::Choice const& choice) {
@@ -39,6 +42,11 @@ TEST_CASE("queues that the user may not see are not called absent")
     };
     queues::Choice const orders{.names = {"orders"}, .pattern = {}};
     CHECK(code_for(orders) == base::ExitCode::no);
+    auto const built_in = management::names_path("exchanges", "/", "amq.direct");
+    network.http.answer(built_in, 401,
+                        R"({"error":"not_authorised","reason":"User not authorised to access virtual host"})");
+    CHECK(code_for(orders) == base::ExitCode::denied);
+    network.http.answer(built_in, 200, "{}");
     snapshot.hidden_vhosts = {context.settings().vhost};
     CHECK(code_for(orders) == base::ExitCode::denied);
     CHECK(code_for({.names = {}, .pattern = "."}) == base::ExitCode::denied);
