@@ -37,7 +37,7 @@ Any user of the management API can work on the exchanges, queues and bindings of
 read their policies and limits. Changing policies, and reading or changing shovels and upstreams, needs the tag _policymaker_.
 Users, permissions, changes to vhosts, *--prune-cluster*, *backup* and *restore* need the tag _administrator_.
 
-What the user may not read is never pruned. *export* and *diff* leave it out, with a note; *plan* and *apply* do the rest, and
+What the user may not read is never pruned. *export* leaves it out, with a note; *diff*, *plan* and *apply* do the rest, and
 exit with 3 if the files have any of it. *set* and *delete* exit with 77, also with *--if-exists*.
 
 A replacement is tried under a temporary name in the same vhost, and is refused if the user could not restore the bindings.

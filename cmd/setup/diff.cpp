@@ -51,6 +51,7 @@ setup::DiffSide read_side(Context& context, DiffOptions const& options, std::str
     if (state.tenant) {
         notes.push_back(fmt::format("not compared, because the user of {} may not read them: {}", name,
                                     setup::hidden_text(state.setup)));
+        setup::keep_vhosts(state.setup, vhosts_of(state.setup)); // without global parameters, as in its exports
     }
     return std::move(state.setup);
 }
@@ -85,7 +86,7 @@ ExitCode diff(Context& context, DiffOptions const& options)
     } else {
         answer_plan(context, compared, notes);
     }
-    return compared.empty() ? ExitCode::ok : ExitCode::no;
+    return !compared.empty() ? ExitCode::no : compared.is_partial ? ExitCode::partial : ExitCode::ok;
 }
 
 } // namespace

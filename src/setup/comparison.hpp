@@ -18,6 +18,7 @@ struct SetupComparison {
     Consequences consequences{};
     std::vector<Object> resumed{};            ///< what an earlier replacement left missing: see resume()
     std::set<std::string> inspected_vhosts{}; ///< whose clients were looked at: see add_clients()
+    bool is_partial = false;                  ///< of a diff: one side has what a tenant cannot read on the other
 
     bool empty() const { return plan.changes.empty() && plan.lost.empty() && policies.empty(); }
 };

@@ -67,15 +67,16 @@ Desired completed(DiffSide side, std::set<std::string> const& vhosts)
     return state;
 }
 
-/// If `side` is what a tenant sees, all else is unknown there. Global parameters are left out, as in its exports.
-void keep_visible(Desired& side, Desired& other)
+/// If `side` is what a tenant sees, all else is unknown there. Returns whether `other` had any of that.
+bool keep_visible(Desired const& side, Desired& other)
 {
+    auto const size = [&other] { return other.objects.size() + other.policies.policies.size(); };
+    auto const before = size();
     if (!side.hidden_kinds.empty()) {
-        auto const vhosts = vhosts_of(side);
-        keep_vhosts(side, vhosts);
-        keep_vhosts(other, vhosts);
+        keep_vhosts(other, vhosts_of(side));
         std::erase_if(other.objects, [&](Object const& one) { return side.hidden_kinds.contains(one.id.kind); });
     }
+    return size() < before;
 }
 
 /// Also of the fields that only `before` has.
@@ -107,11 +108,11 @@ SetupComparison diff_of(DiffSide before, DiffSide after, std::set<std::string> c
         keep_vhosts(first, only_vhosts);
         keep_vhosts(second, only_vhosts);
     }
-    keep_visible(first, second);
-    keep_visible(second, first);
+    bool const is_second_cut = keep_visible(first, second);
+    bool const is_first_cut = keep_visible(second, first);
     settle_passwords(first.objects, second.objects);
     settle_passwords(second.objects, first.objects);
-    SetupComparison compared;
+    SetupComparison compared{.is_partial = is_first_cut || is_second_cut};
     auto& plan = compared.plan;
     for (auto const& object : second.objects) {
         auto const* const old = find_object(first.objects, object.id);

@@ -71,7 +71,8 @@ def test_an_export_prunes_nothing_that_was_hidden(cluster, vhost, neighbour, tmp
     assert "order.*" in exported and neighbour.name not in exported and ("far" in exported) == (tag == "policymaker")
     for rmqha in (tenant, cluster.rmqha):
         rmqha("setup plan --prune", tmp_path / file)
-    assert "not compared" in tenant("setup diff", cluster.context, f"{vhost.name}-{tag}").out
+    assert "not compared" in tenant("setup diff", cluster.context, f"{vhost.name}-{tag}", exits=3).out
+    tenant("setup diff", f"{vhost.name}-{tag}", f"{vhost.name}-{tag}")
     assert "orders" in tenant("setup export --graph dot").out
     assert tenant("setup list bindings --columns routing_key --no-headers").out == "order.*\n"
 
