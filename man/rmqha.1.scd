@@ -799,10 +799,10 @@ configuration file.
 
 ## Contexts for some vhosts
 
-*only\_vhost = ["shop"]* in a context, or *RMQHA\_ONLY\_VHOST*, is the default of *--only-vhost* for every command that has that
-option. A command that has *--all-vhosts* works in one vhost unless that is given. The first vhost is also the default of *--vhost*; a command
-for one vhost, queue or user still works on any that you name. *queue rebalance*, *setup restore* and *cluster secure* cannot be limited, and exit with 77.
-Backups, bundles and the commands for nodes cover the whole cluster.
+*only\_vhost = ["shop"]* in a context, or *RMQHA\_ONLY\_VHOST*, is the default of *--only-vhost*. A command that has *--all-vhosts*
+still works in one vhost unless that is given. The first vhost is also the default of *--vhost*. A vhost, queue or user that you
+name may be outside the list. *queue rebalance*, *setup restore* and *cluster secure* cannot be limited, and exit with 77. Backups,
+bundles and the commands for nodes cover the whole cluster.
 
 ## Read-only contexts
 
