@@ -12,7 +12,6 @@
 #include "output/console.hpp"
 #include "output/json.hpp"
 #include "policy/requests.hpp"
-#include "queues/choice.hpp"
 #include "session/management.hpp"
 #include "setup/form.hpp"
 #include "setup/selector.hpp"
@@ -171,14 +170,7 @@ std::vector<Entry> object_entries(Context& context, session::Management& api, se
     auto const kind = selector.kind.kind;
     bool const states_only = !user.is_policymaker() && user.may_monitor() && !selector.kind.component.empty() &&
                              selector.assignments.empty();
-    if (states_only) {
-        if (selector.vhost) {
-            queues::require_vhost(context, *selector.vhost);
-        }
-        context.console.note("the settings require the tag policymaker; these are the states of the links");
-        return link_entries(api, selector);
-    }
-    setup::require_tag(may_read(user, kind), fmt::format("listing {}s", selector.kind.word), kind);
+    setup::require_tag(states_only || may_read(user, kind), fmt::format("listing {}s", selector.kind.word), kind);
     auto state = setup::get_visible_setup(api, user, std::nullopt, [] {});
     auto const vhosts = vhosts_of(state.setup);
     auto const chosen = selector.vhost ? std::set{*selector.vhost} : only.empty() ? vhosts : only.as_set();
@@ -187,6 +179,10 @@ std::vector<Entry> object_entries(Context& context, session::Management& api, se
         setup::require_vhosts(chosen, vhosts);
     } else if (state.tenant && user.may_monitor()) {
         add_hidden_vhosts(context, api, selector, state.setup);
+    }
+    if (states_only) {
+        context.console.note("the settings require the tag policymaker; these are the states of the links");
+        return link_entries(api, selector);
     }
     if (kind == setup::Kind::queue || kind == setup::Kind::binding) {
         setup::add_clients(context, api, state, chosen);
