@@ -48,26 +48,27 @@ endif()
 
 # What load and long answers go through is optimised more than the rest, which takes a quarter less time to compile so.
 set(RMQHA_FAST base output tunnel config http amqp client management messaging bench agents logs)
-file(GLOB RMQHA_SOURCES CONFIGURE_DEPENDS src/*/*.cpp)
+file(GLOB RMQHA_SOURCES CONFIGURE_DEPENDS src/*/*/*.cpp)
 list(JOIN RMQHA_FAST "|" FAST_FOLDERS)
 set(RMQHA_FAST_SOURCES ${RMQHA_SOURCES})
-list(FILTER RMQHA_FAST_SOURCES INCLUDE REGEX "/src/(${FAST_FOLDERS})/[^/]*$")
+list(FILTER RMQHA_FAST_SOURCES INCLUDE REGEX "/src/[a-z]+/(${FAST_FOLDERS})/[^/]*$")
 list(REMOVE_ITEM RMQHA_SOURCES ${RMQHA_FAST_SOURCES})
 
 include(cmake/deferred_libraries.cmake)
 
 add_library(rmqha_fast STATIC ${RMQHA_FAST_SOURCES})
-target_include_directories(rmqha_fast PUBLIC src)
+# Each layer is an include root: a header is "MODULE/NAME.hpp".
+target_include_directories(rmqha_fast PUBLIC src/foundations src/brokers src/observing src/changing src/load)
 target_link_libraries(rmqha_fast
     PUBLIC rmqha_options fmt::fmt nlohmann_json::nlohmann_json Threads::Threads
     PRIVATE PkgConfig::RABBITMQ PkgConfig::TOMLPLUSPLUS OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB ${CMAKE_DL_LIBS})
 target_compile_definitions(rmqha_fast PRIVATE RMQHA_CURL="${RMQHA_CURL}")
-set_source_files_properties(src/base/version.cpp PROPERTIES COMPILE_DEFINITIONS RMQHA_VERSION="${PROJECT_VERSION}"
+set_source_files_properties(src/foundations/base/version.cpp PROPERTIES COMPILE_DEFINITIONS RMQHA_VERSION="${PROJECT_VERSION}"
     SKIP_PRECOMPILE_HEADERS ON)
 
 add_library(rmqha_lib STATIC ${RMQHA_SOURCES})
 target_link_libraries(rmqha_lib PUBLIC rmqha_fast PRIVATE PkgConfig::PCRE2 ZLIB::ZLIB)
-set_source_files_properties(src/serve/http_server.cpp PROPERTIES COMPILE_DEFINITIONS RMQHA_MICROHTTPD="${RMQHA_MICROHTTPD}"
+set_source_files_properties(src/observing/serve/http_server.cpp PROPERTIES COMPILE_DEFINITIONS RMQHA_MICROHTTPD="${RMQHA_MICROHTTPD}"
     SKIP_PRECOMPILE_HEADERS ON)
 
 # A library, since unit tests take the pure functions that make what commands print.

@@ -1,4 +1,4 @@
-"""Compares src/release/catalog.inc with what an installed broker's own Erlang reads from its files."""
+"""Compares src/foundations/release/catalog.inc with what an installed broker's own Erlang reads from its files."""
 import re
 
 import pytest
@@ -34,7 +34,7 @@ def number(text):
 
 def catalogued(version):
     """The entries of that version, and whether the catalog has exactly that release."""
-    rows = re.findall(r'\{Item::(\w+), "(.*)", "(.*)"\}', (ROOT / "src/release/catalog.inc").read_text())
+    rows = re.findall(r'\{Item::(\w+), "(.*)", "(.*)"\}', (ROOT / "src/foundations/release/catalog.inc").read_text())
     first, last = next((number(a), number(b)) for kind, a, b in rows if kind == "series" and number(a)[:2] == version[:2])
     nearest = min(max(version, first), last)
     entries = set()
