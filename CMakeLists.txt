@@ -55,6 +55,7 @@ list(FILTER RMQHA_FAST_SOURCES INCLUDE REGEX "/src/[a-z]+/(${FAST_FOLDERS})/[^/]
 list(REMOVE_ITEM RMQHA_SOURCES ${RMQHA_FAST_SOURCES})
 
 include(cmake/deferred_libraries.cmake)
+include(cmake/embedding.cmake)
 
 add_library(rmqha_fast STATIC ${RMQHA_FAST_SOURCES})
 # Each layer is an include root: a header is "MODULE/NAME.hpp".
@@ -66,16 +67,15 @@ target_compile_definitions(rmqha_fast PRIVATE RMQHA_CURL="${RMQHA_CURL}")
 set_source_files_properties(src/foundations/base/version.cpp PROPERTIES COMPILE_DEFINITIONS RMQHA_VERSION="${PROJECT_VERSION}"
     SKIP_PRECOMPILE_HEADERS ON)
 
-add_library(rmqha_lib STATIC ${RMQHA_SOURCES})
+add_library(rmqha_lib STATIC ${RMQHA_SOURCES} ${CMAKE_CURRENT_BINARY_DIR}/erlang_scripts.cpp)
 target_link_libraries(rmqha_lib PUBLIC rmqha_fast PRIVATE PkgConfig::PCRE2 ZLIB::ZLIB)
 set_source_files_properties(src/observing/serve/http_server.cpp PROPERTIES COMPILE_DEFINITIONS RMQHA_MICROHTTPD="${RMQHA_MICROHTTPD}"
     SKIP_PRECOMPILE_HEADERS ON)
 
 # A library, since unit tests take the pure functions that make what commands print.
 file(GLOB_RECURSE RMQHA_COMMANDS CONFIGURE_DEPENDS cmd/*/*.cpp)
-include(cmake/embedding.cmake)
 add_library(rmqha_cmd STATIC ${RMQHA_COMMANDS} ${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp)
-set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp ${CMAKE_CURRENT_BINARY_DIR}/erlang_scripts.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 target_include_directories(rmqha_cmd PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(rmqha_cmd PUBLIC rmqha_lib PRIVATE CLI11::CLI11)
 

@@ -40,7 +40,7 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug") # whoever works on one file builds tha
     set_source_files_properties(src/observing/serve/http_server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON) # g++ would warn of its types
     compile_together(rmqha_fast src/[a-z]+/ "base|output|config|http" "amqp|client|management" tunnel messaging "bench|agents" logs)
     compile_together(rmqha_lib src/[a-z]+/ "queues|safety|failover|drill|workload" "release|policy|zones|audit" "login|discovery|orchestrator|incident" setup topology "flow|usage|bundle" site "session|health|alerts|recording|serve" "transfer|migration|dump|dumpfile"
-        "local|runner|procedure|recover|maintenance|membership|deploy")
+        "local|erlang|runner|procedure|recover|maintenance|membership|deploy")
 endif()
 
 target_compile_options(rmqha_lib PRIVATE $<$<CONFIG:Release>:-O1>)

@@ -1,4 +1,4 @@
-# Files that are put into the program: this writes embedded.cpp.
+# Files that are put into the program: this writes embedded.cpp and erlang_scripts.cpp.
 
 # The charts of "bench report" are in its pages, and so in the program.
 find_file(RMQHA_CHART_JS chart.min.js PATHS /usr/share /usr/local/share PATH_SUFFIXES javascript/chart.js nodejs/chart.js/dist
@@ -20,3 +20,24 @@ file(READ completions/rmqha.fish FISH_COMPLETION)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmd/bench/charts.js
     share/haproxy.cfg completions/rmqha.bash completions/_rmqha completions/rmqha.fish)
 configure_file(cmd/cli/embedded.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp @ONLY)
+
+# Each .erl file becomes one line: with the files that it includes, without its comments, and with one space for any blanks.
+set(erlang ${PROJECT_SOURCE_DIR}/src/brokers/erlang)
+file(GLOB erlang_files CONFIGURE_DEPENDS RELATIVE ${erlang} ${erlang}/*.[eh]rl)
+foreach(file IN LISTS erlang_files)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${erlang}/${file})
+    if(file MATCHES "^(.*)[.]erl$")
+        set(name ${CMAKE_MATCH_1})
+        file(READ ${erlang}/${file} text)
+        while(text MATCHES "-include\\(\"([a-z_]+[.]hrl)\"\\)[.]")
+            set(line "${CMAKE_MATCH_0}")
+            file(READ ${erlang}/${CMAKE_MATCH_1} included)
+            string(REPLACE "${line}" "${included}" text "${text}")
+        endwhile()
+        string(REGEX REPLACE "\n *%[^\n]*" "" text "\n${text}")
+        string(REGEX REPLACE "[ \n]+" " " text "${text}")
+        string(STRIP "${text}" text)
+        string(APPEND ERLANG_SCRIPTS "constinit Script const k_${name}{R\"erl(${text})erl\"};\n")
+    endif()
+endforeach()
+file(CONFIGURE OUTPUT erlang_scripts.cpp @ONLY CONTENT "#include \"erlang/eval.hpp\"\nnamespace rmqha::erlang {\n@ERLANG_SCRIPTS@}\n")

@@ -33,6 +33,8 @@ class Installation:
     def evaluate(self, expressions, **variables):
         """The lines that its Erlang prints, with all plugins on the code path and their schemas in Schema."""
         prepare = """Apps = filelib:wildcard(os:getenv("PLUGINS") ++ "/*/ebin"), code:add_paths(Apps),
+            [code:add_path(filename:join([Archive, filename:basename(Archive, ".ez"), "ebin"]))
+             || Archive <- filelib:wildcard(os:getenv("PLUGINS") ++ "/*.ez")],
             Schema = cuttlefish_schema:files(
                 filelib:wildcard(os:getenv("PLUGINS") ++ "/rabbit*/priv/schema/*.schema")),"""
         with tempfile.TemporaryDirectory(dir="/tmp") as directory:

@@ -76,8 +76,8 @@ TEST_CASE("what a fault does to a node is undone, by its own opposite", "[drill]
 
 TEST_CASE("the memory watermark is put back as it was, relative or absolute", "[drill]")
 {
-    std::string const asked = "rabbitmqctl -q eval vm_memory_monitor:get_vm_memory_high_watermark().";
-    std::string const alarmed = "rabbitmqctl -q eval lists:keymember({resource_limit, memory, node()}, 1, "
+    std::string const asked = "rabbitmqctl eval vm_memory_monitor:get_vm_memory_high_watermark().";
+    std::string const alarmed = "rabbitmqctl eval lists:keymember({resource_limit, memory, node()}, 1, "
                                 "rabbit_alarm:get_alarms()).";
     for (auto const& [told, back] : {std::pair("0.6\n", "0.6"),
                                      {"{absolute,1000000}\n", "absolute 1000000"},
@@ -96,10 +96,10 @@ TEST_CASE("the memory watermark is put back as it was, relative or absolute", "[
 TEST_CASE("an alarm that does not end is told", "[drill]")
 {
     Scene scene;
-    scene.runner.answer("r@a", "rabbitmqctl -q eval vm_memory_monitor:get_vm_memory_high_watermark().",
+    scene.runner.answer("r@a", "rabbitmqctl eval vm_memory_monitor:get_vm_memory_high_watermark().",
                         base::Finished{0, "0.4\n", {}});
     scene.runner.answer("r@a",
-                        "rabbitmqctl -q eval lists:keymember({resource_limit, memory, node()}, 1, "
+                        "rabbitmqctl eval lists:keymember({resource_limit, memory, node()}, 1, "
                         "rabbit_alarm:get_alarms()).",
                         base::Finished{0, "true\n", {}});
     CHECK_THROWS_WITH(scene.broken_and_mended(FaultKind::memory_alarm), "r@a: its memory alarm does not clear");
@@ -129,7 +129,8 @@ TEST_CASE("nodes that do not find each other again start afresh, all but one", "
     scene.late = 1;
     auto const done = scene.broken_and_mended(FaultKind::pause);
     REQUIRE(done.size() == 7);
-    CHECK_THAT(done[2], Catch::StartsWith("r@a: rabbitmqctl -q eval Peers = ['r@b', 'r@c']"));
+    CHECK_THAT(done[2], Catch::StartsWith("r@a: rabbitmqctl eval") &&
+                            Catch::EndsWith("net_kernel:connect_node(N) || N <- Peers]. -- r@b,r@c"));
     CHECK(Words(done.begin() + 3, done.end()) == Words{"r@a: stop", "r@a: start", "r@c: stop", "r@c: start"});
     CHECK(scene.awaited == Words{"all", "r@a", "r@c", "all"});
 }

@@ -229,7 +229,7 @@ struct JoinScene {
             k_c,
             "rabbitmqctl eval {application:get_env(rabbit, default_user), application:get_env(rabbit, default_vhost)}.",
             R"({{ok,<<"guest">>},{ok,<<"/">>}})");
-        says(k_c, "rabbitmqctl eval net_adm:ping('rabbit@a').", "pong\n");
+        says(k_c, "rabbitmqctl eval net_adm:ping(binary_to_atom(_1, utf8)). -- rabbit@a", "pong\n");
     }
     void says(std::string const& node, std::string const& line, std::string const& output)
     {

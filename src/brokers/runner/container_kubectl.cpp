@@ -1,5 +1,6 @@
 #include "base/error.hpp"
 #include "base/shell.hpp"
+#include "erlang/eval.hpp"
 #include "runner/container_pod.hpp"
 #include "runner/container_tool.hpp"
 #include "runner/stateful_set_reading.hpp"
@@ -42,9 +43,8 @@ public:
         case Act::kill:
             // Deleting a pod always runs its preStop hook and sends SIGTERM, and nothing in a container can send
             // SIGKILL to its first process. This ends the Erlang VM as abruptly.
-            return exec(node, {.argv = asking(node, {"rabbitmqctl", "eval", "erlang:halt(137, [{flush, false}])."}),
-                               .input = {},
-                               .deadline = {}});
+            return exec(node,
+                        {.argv = asking(node, erlang::eval_command(erlang::k_halt)), .input = {}, .deadline = {}});
         case Act::pause:
         case Act::resume:
             throw Error(ExitCode::usage, fmt::format("{}: Kubernetes cannot pause a pod", node),

@@ -1,6 +1,7 @@
 #include "runner/host_places.hpp"
 
 #include "base/shell.hpp"
+#include "erlang/eval.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
 
@@ -16,12 +17,6 @@ namespace {
 using Path = std::filesystem::path;
 
 constexpr auto* k_settings_name = "90-rmqha.conf";
-constexpr auto* k_ask_for_places =
-    R"erl(C = rabbit_prelaunch:get_context(), [io:format("~nplace ~s ~ts~n", [K, V]) || {K, V} <- )erl"
-    R"erl([{data, maps:get(data_dir, C, maps:get(mnesia_dir, C, ""))}, {config, maps:get(main_config_file, C)}, )erl"
-    R"erl({more, maps:get(additional_config_files, C, "")}, {boots, atom_to_list(rabbit:is_booting())}] ++ )erl"
-    R"erl([{log, L} || L <- rabbit:log_locations()], )erl"
-    R"erl(is_list(V)], ok.)erl";
 
 std::vector<std::string> lines_printed(base::RunResult const& result)
 {
@@ -241,7 +236,7 @@ void HostPlaces::ask_node(std::string const& node, Places& places, base::TimePoi
     constexpr auto k_answer_time = std::chrono::seconds(20); // a node that hangs has its configuration, too
     std::string answer;
     try {
-        Job const job{.argv = asking(node, {"rabbitmqctl", "eval", k_ask_for_places}),
+        Job const job{.argv = asking(node, erlang::eval_command(erlang::k_print_places)),
                       .input = {},
                       .deadline = std::min(deadline, std::chrono::steady_clock::now() + k_answer_time)};
         answer = m_access.run_well(node, job, stop);

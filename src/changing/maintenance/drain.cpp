@@ -4,6 +4,7 @@
 #include "base/json.hpp"
 #include "base/last_line.hpp"
 #include "base/units.hpp"
+#include "erlang/eval.hpp"
 #include "management/fields.hpp"
 #include "runner/tool.hpp"
 
@@ -44,11 +45,10 @@ nlohmann::json status_of(std::string const& node, DrainWorld const& world)
 /// From RabbitMQ 3.12 on, the node's count of connections includes them. Before, the expression fails.
 std::uint64_t stream_connections_on(std::string const& node, DrainWorld const& world)
 {
-    constexpr auto* k_count = "length([P || P <- rabbit_networking:local_non_amqp_connections(), "
-                              "element(1, proc_lib:translate_initial_call(P)) =:= rabbit_stream_reader]).";
     auto const deadline = std::max(world.deadline, world.clock.now() + k_least_tool_time);
     auto const counted = world.runner.run(
-        node, {.argv = {"rabbitmqctl", "eval", k_count}, .input = {}, .deadline = deadline}, world.stop);
+        node, {.argv = erlang::eval_command(erlang::k_count_stream_connections), .input = {}, .deadline = deadline},
+        world.stop);
     auto const count = base::parse_integer(base::last_line(counted.output), 0, INT64_MAX);
     return counted.status == 0 && count ? static_cast<std::uint64_t>(*count) : 0;
 }

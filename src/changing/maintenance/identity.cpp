@@ -1,6 +1,7 @@
 #include "maintenance/identity.hpp"
 
 #include "base/units.hpp"
+#include "erlang/eval.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
@@ -86,10 +87,7 @@ HostAnswer ask_for_identity(runner::Runner& runner, IdentityQuestion const& ques
 
 std::vector<std::string> identity_command()
 {
-    return {
-        "rabbitmqctl", "eval",
-        "{element(1, erlang:statistics(wall_clock)), application:get_env(rabbit, collect_statistics_interval, 5000), "
-        "catch rabbit_runtime_parameters:value_global(internal_cluster_id)}."};
+    return erlang::eval_command(erlang::k_identity);
 }
 
 std::optional<NodeIdentity> parse_identity(std::string_view output)

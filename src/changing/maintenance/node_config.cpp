@@ -3,6 +3,7 @@
 #include "base/encoding.hpp"
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "erlang/eval.hpp"
 #include "management/fields.hpp"
 #include "release/catalog.hpp"
 #include "runner/tool.hpp"
@@ -16,30 +17,6 @@
 
 namespace rmqha::maintenance {
 namespace {
-
-// The expressions run in the node, which may read files that others may not, and whose Erlang may be old. They print
-// lines of the form "KIND NAME CONTENT", the last two in Base64.
-constexpr char const* k_printers =
-    R"(Put = fun(K, N, B) -> io:format("~s ~s ~s~n", [K, base64:encode(unicode:characters_to_binary(N)), )"
-    R"(base64:encode(B)]) end, Show = fun(K, F) -> case file:read_file(F) of {ok, B} -> Put(K, F, B); )"
-    R"({error, R} -> Put(unreadable, F, file:format_error(R)) end end, )"
-    R"(Within = fun(P) -> case filelib:is_dir(P) of true -> filelib:wildcard(filename:join(P, "*")); )"
-    R"(false -> filelib:wildcard(P) end end, )";
-constexpr char const* k_print_config =
-    R"(C = rabbit_prelaunch:get_context(), M = maps:get(main_config_file, C), )"
-    R"(More = case maps:get(additional_config_files, C, undefined) of undefined -> []; A -> Within(A) end, )"
-    R"([Show(conf, F) || F <- [M, M ++ ".conf", M ++ ".config", maps:get(advanced_config_file, C) | More], )"
-    R"(filelib:is_regular(F)], )"
-    R"([Put(plugin, atom_to_list(P), "") || P <- rabbit_plugins:read_enabled(maps:get(enabled_plugins_file, C))], ok.)";
-/// Follows the binding of D, a file or a directory.
-constexpr char const* k_print_definitions =
-    R"([Show(definitions, F) || F <- case filelib:is_dir(D) of true -> Within(D); false -> [D] end, )"
-    R"(not filelib:is_dir(F)], ok.)";
-/// Follows the binding of L, pairs of a setting's key and its path, both in Base64. No content leaves the node.
-constexpr char const* k_print_named_files =
-    R"([Put(named, base64:decode(K), case file:read_file(base64:decode(P)) of {error, _} -> "unreadable"; )"
-    R"({ok, B} -> case binary:match(B, <<"-----BEGIN ">>) of nomatch -> "other"; _ -> "pem" end end) )"
-    R"(|| {K, P} <- L], ok.)";
 
 std::string_view trimmed(std::string_view text)
 {
@@ -102,14 +79,13 @@ std::vector<std::string> definition_paths(NodeConfig& config)
     return paths;
 }
 
-/// The list that k_print_named_files takes, without its brackets.
-std::string named_files_of(NodeConfig const& config)
+/// The list that print_named_files.erl takes.
+std::vector<std::string> named_files_of(NodeConfig const& config)
 {
-    std::string pairs;
+    std::vector<std::string> pairs;
     for (auto const& setting : config.settings) {
         if (release::names_checked_file(setting.key)) {
-            pairs += fmt::format(R"({}{{"{}", "{}"}})", pairs.empty() ? "" : ", ", base::to_base64(setting.key),
-                                 base::to_base64(config.value_of(setting.key)));
+            pairs.push_back(base::to_base64(setting.key) + ":" + base::to_base64(config.value_of(setting.key)));
         }
     }
     return pairs;
@@ -266,18 +242,17 @@ management::Answer<std::vector<NodeConfig>> read_node_configs(runner::Runner& ru
     std::vector<NodeConfig> configs;
     for (auto const& node : nodes) {
         NodeConfig config{.node = node};
-        auto const add_output_of = [&](std::string const& expression) {
-            runner::Job const job{{"rabbitmqctl", "eval", k_printers + expression}, {}, deadline};
+        auto const add_output_of = [&](erlang::Script script, std::vector<std::string> const& values) {
+            runner::Job const job{erlang::eval_command(script, values), {}, deadline};
             add_printed_files(config, runner::run_well(runner, node, job, stop));
         };
         try {
-            add_output_of(k_print_config);
+            add_output_of(erlang::k_print_config, {});
             for (auto const& path : definition_paths(config)) {
-                add_output_of(fmt::format(R"(D = unicode:characters_to_list(base64:decode("{}")), {})",
-                                          base::to_base64(path), k_print_definitions));
+                add_output_of(erlang::k_print_definitions, {base::to_base64(path)});
             }
             if (auto const pairs = named_files_of(config); !pairs.empty()) {
-                add_output_of(fmt::format("L = [{}], {}", pairs, k_print_named_files));
+                add_output_of(erlang::k_print_named_files, {erlang::list(pairs)});
             }
         } catch (base::Error const& error) {
             return management::Problem{management::Problem::Kind::unreachable, error.what()};

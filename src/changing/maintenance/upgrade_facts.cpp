@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "erlang/eval.hpp"
 #include "health/asker.hpp"
 #include "health/hidden_vhosts.hpp"
 #include "management/fields.hpp"
@@ -23,9 +24,6 @@ constexpr char const* k_versions = "/api/nodes?columns=name,running,applications
 constexpr char const* k_deprecated_in_use = "/api/deprecated-features/used";
 
 constexpr char const* k_site_record = "/api/global-parameters/rmqha.site";
-/// Prints "COUNT NAME" for each channel.
-constexpr char const* k_print_global_prefetch =
-    R"([io:format("~b ~ts~n", [G, N]) || [{_, G}, {_, N}] <- rabbit_channel:info_all([global_prefetch_count, name])], ok.)";
 
 UpgradeFacts::Node node_of(nlohmann::json const& item)
 {
@@ -127,7 +125,7 @@ void add_channels_from_host(UpgradeFacts& facts, runner::Runner& runner, base::T
         return;
     }
     try {
-        runner::Job const job{{"rabbitmqctl", "eval", k_print_global_prefetch}, {}, deadline};
+        runner::Job const job{erlang::eval_command(erlang::k_print_global_prefetch), {}, deadline};
         std::istringstream lines(runner::run_well(runner, nodes->front().name, job, stop));
         std::vector<management::ChannelPrefetch> channels;
         std::uint64_t count = 0;

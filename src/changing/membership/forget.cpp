@@ -1,6 +1,7 @@
 #include "membership/forget.hpp"
 
 #include "base/units.hpp"
+#include "erlang/eval.hpp"
 #include "safety/losses.hpp"
 
 #include <fmt/format.h>
@@ -115,30 +116,16 @@ std::optional<Stuck> objection_of(ForgetFacts const& facts, Node const& peer)
     return Stuck{facts.leaver, text_of(*facts.objections), first + "\nTo remove it anyway: --force"};
 }
 
-/// RabbitMQ's own commands refuse a node that does not run: `rabbitmq-queues shrink` on 4.3, and `rabbitmq-streams
-/// delete_replica` on 3.10. The functions behind them do not.
-constexpr auto* k_shrink_quorum_queues = "rabbit_quorum_queue:shrink_all(binary_to_atom(_1, utf8)).";
-/// The coordinator of streams drops a former member by itself only minutes later, and needs its vote until then.
-constexpr auto* k_shrink_streams =
-    "Node = binary_to_atom(_1, utf8), [rabbit_stream_coordinator:delete_replica(Id, Node) || "
-    "Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_stream_queue, "
-    "#{name := Id, nodes := Nodes} <- [amqqueue:get_type_state(Q)], lists:member(Node, Nodes)], "
-    "catch ra:remove_member({rabbit_stream_coordinator, node()}, {rabbit_stream_coordinator, Node}).";
-constexpr auto* k_count_remains =
-    "Node = binary_to_atom(_1, utf8), length([Q || Q <- rabbit_amqqueue:list(), "
-    "#{nodes := Nodes} <- [amqqueue:get_type_state(Q)], "
-    "case is_map(Nodes) of true -> is_map_key(Node, Nodes); false -> lists:member(Node, Nodes) end]).";
-
-procedure::Command evaluation(char const* expression, Node const& peer, std::string const& leaver)
+procedure::Command evaluation(erlang::Script script, Node const& peer, std::string const& leaver)
 {
-    return {peer.name, Words{"rabbitmqctl", "eval", expression, "--", leaver}};
+    return {peer.name, erlang::eval_command(script, {leaver})};
 }
 
 /// On RabbitMQ 3.10, forgetting a node leaves its replicas of streams.
 void shrink_streams(Step& step, ForgetFacts const& facts, Node const& peer)
 {
     if (facts.has_streams != false) {
-        step.commands.push_back(evaluation(k_shrink_streams, peer, facts.leaver));
+        step.commands.push_back(evaluation(erlang::k_shrink_streams, peer, facts.leaver));
     }
 }
 
@@ -197,7 +184,7 @@ procedure::Decision shrink_step(ForgetFacts const& facts, Node const& peer, reco
               .node = leaver,
               .reason = facts.remains ? "queues still count it as a member" : "queues may still count it as a member",
               .loss = {},
-              .commands = {evaluation(k_shrink_quorum_queues, peer, leaver)}};
+              .commands = {evaluation(erlang::k_shrink_quorum_queues, peer, leaver)}};
     shrink_streams(step, facts, peer);
     return step;
 }
@@ -263,7 +250,7 @@ std::optional<procedure::Command> count_of_remains(ForgetFacts const& facts)
     if (peer == nullptr || contains(peer->members, facts.leaver)) {
         return std::nullopt;
     }
-    return evaluation(k_count_remains, *peer, facts.leaver);
+    return evaluation(erlang::k_count_replicas, *peer, facts.leaver);
 }
 
 procedure::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wanted, recover::Tried const& tried)

@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "base/last_line.hpp"
 #include "base/random.hpp"
+#include "erlang/eval.hpp"
 #include "membership/host_file.hpp"
 #include "membership/query.hpp"
 #include "recover/replica_decision.hpp"
@@ -28,8 +29,6 @@ struct Host {
 };
 
 // Packages let only root run rabbitmq-plugins.
-constexpr auto* k_enabled_plugins =
-    "{ok, File} = application:get_env(rabbit, enabled_plugins_file), rabbit_plugins:read_enabled(File).";
 
 /// The atoms of an Erlang list.
 std::set<std::string> atoms_in(std::string text)
@@ -69,7 +68,7 @@ public:
         if (plugins != old.plugins.end()) {
             host.plugins = plugins->second;
         } else if (m_node.serves) {
-            host.plugins = atoms_in(query(m_world, name, {"rabbitmqctl", "eval", k_enabled_plugins}));
+            host.plugins = atoms_in(query(m_world, name, erlang::eval_command(erlang::k_enabled_plugins)));
         }
         if (auto const known = old.versions.find(name); host.version.empty() && known != old.versions.end()) {
             host.version = known->second;

@@ -4,8 +4,8 @@
 #include "base/json.hpp"
 #include "base/last_line.hpp"
 #include "base/units.hpp"
+#include "erlang/eval.hpp"
 #include "membership/query.hpp"
-#include "recover/erlang.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -20,18 +20,6 @@ namespace {
 using nlohmann::json;
 
 constexpr std::size_t k_most_names = 5;
-
-constexpr auto* k_default_names =
-    "{application:get_env(rabbit, default_user), application:get_env(rabbit, default_vhost)}.";
-
-// list_queues handles one vhost per call, and each call takes a second. The count of a quorum queue is known only to
-// the node of its leader.
-constexpr auto* k_count_messages = R"erl(
-Count = fun(Q) -> [{messages, N}] = rpc:call(amqqueue:qnode(Q), rabbit_amqqueue, info, [Q, [messages]], 20000), N end,
-try [] = lists:flatmap(fun(V) -> rabbit_amqqueue:list_down(V) end, rabbit_vhost:list_names()),
-    lists:sum(lists:map(Count, rabbit_amqqueue:list()))
-catch _:_ -> unknown end.
-)erl";
 
 /// "2 queues (orders, mail)".
 std::string listed(std::vector<std::string> const& names, char const* noun)
@@ -136,8 +124,8 @@ Holdings holdings_of(std::string_view definitions, std::string_view defaults)
 Holdings ask_for_holdings(procedure::World const& world, std::string const& node)
 {
     auto const definitions = query(world, node, {"rabbitmqctl", "export_definitions", "-"});
-    auto holdings = holdings_of(definitions, query(world, node, recover::eval_command(k_default_names)));
-    auto const answer = base::last_line(query(world, node, recover::eval_command(k_count_messages)));
+    auto holdings = holdings_of(definitions, query(world, node, erlang::eval_command(erlang::k_default_names)));
+    auto const answer = base::last_line(query(world, node, erlang::eval_command(erlang::k_count_messages)));
     auto const count = base::parse_integer(answer, 0, INT64_MAX);
     holdings.messages = count ? base::Told<std::uint64_t>(*count) : std::nullopt;
     return holdings;

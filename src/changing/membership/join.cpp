@@ -245,9 +245,4 @@ Stuck refusal_to_discard(std::string const& joiner, std::string const& held)
             "Move what you need elsewhere first. To delete it: --discard-data"};
 }
 
-std::string ping_of(std::string const& peer)
-{
-    return fmt::format("net_adm:ping('{}').", peer);
-}
-
 } // namespace rmqha::membership

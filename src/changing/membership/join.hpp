@@ -42,7 +42,4 @@ std::optional<procedure::Stuck> unlike_versions(recover::Node const& joiner, rec
 /// The refusal of a joiner with data, without JoinWanted::discard_data. `held`: that data, as text. Pure.
 procedure::Stuck refusal_to_discard(std::string const& joiner, std::string const& held);
 
-/// The Erlang expression that says pong when a node reaches that one.
-std::string ping_of(std::string const& peer);
-
 } // namespace rmqha::membership

@@ -1,26 +1,12 @@
 #include "membership/running_settings.hpp"
 
+#include "erlang/eval.hpp"
 #include "maintenance/node_config.hpp"
-#include "recover/erlang.hpp"
 
 #include <algorithm>
 #include <sstream>
 
 namespace rmqha::membership {
-namespace {
-
-/// Whether the node has booted with the file as it is, and how it handles partitions. In a root of its own, it sees
-/// the file under another path.
-constexpr auto* k_booted_with = R"erl(
-Start = erlang:convert_time_unit(erlang:system_info(start_time) + erlang:time_offset(), native, second),
-Name = unicode:characters_to_list(filename:basename(_1)),
-Read = [element(6, Info) =< Start || F <- rabbit_config:config_files(), filename:basename(F) == Name,
-                                     {ok, Info} <- [file:read_file_info(F, [{time, posix}])]],
-io:format("~p ~0p~n", [Read == [true], application:get_env(rabbit, cluster_partition_handling, none)]).
-)erl";
-
-} // namespace
-
 RunningSettings ask_for_running_settings(recover::Node const& node, std::string const& text,
                                          procedure::World const& world)
 {
@@ -34,7 +20,7 @@ RunningSettings ask_for_running_settings(recover::Node const& node, std::string 
     std::string has_booted;
     std::string handling;
     runner::Job const job{
-        .argv = recover::eval_command(k_booted_with, {path}), .input = {}, .deadline = world.deadline};
+        .argv = erlang::eval_command(erlang::k_booted_with, {path}), .input = {}, .deadline = world.deadline};
     std::istringstream(world.runner.run(node.name, job, world.stop).output) >> has_booted >> handling;
     if (has_booted == "true" || has_booted == "false") {
         running.restarted = has_booted == "true";

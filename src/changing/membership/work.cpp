@@ -1,7 +1,7 @@
 #include "membership/work.hpp"
 
 #include "base/error.hpp"
-#include "recover/erlang.hpp"
+#include "erlang/eval.hpp"
 #include "recover/look.hpp"
 #include "recover/removal.hpp"
 #include "recover/replica_decision.hpp"
@@ -19,15 +19,6 @@ using recover::k_look_time;
 namespace {
 
 constexpr int k_attempts = 3; // a node that has just died still runs by its peers' word
-
-/// A node that has left a cluster may still run its old member of the stream coordinator, which keeps a new one from
-/// starting. It is deleted only if the coordinator's leader does not count it.
-constexpr auto* k_delete_former_member = R"erl(
-Name = rabbit_stream_coordinator, Own = {Name, node()},
-case whereis(Name) /= undefined andalso ra:members([{Name, N} || N <- nodes()]) of
-    {ok, Members, _} -> lists:member(Own, Members) orelse ra:force_delete_server(coordination, Own);
-    _ -> ok end.
-)erl";
 
 } // namespace
 
@@ -91,7 +82,7 @@ procedure::Decision Joining::complete_members() const
         return procedure::Done{};
     }
     if (step && m_lookout.tried().times(step->code, m_joiner) < k_attempts) {
-        step->commands.insert(step->commands.begin(), {m_joiner, recover::eval_command(k_delete_former_member)});
+        step->commands.insert(step->commands.begin(), {m_joiner, erlang::eval_command(erlang::k_delete_former_member)});
         return *step;
     }
     return procedure::Stuck{
@@ -102,10 +93,11 @@ procedure::Decision Joining::complete_members() const
 /// Nodes of two clusters that have met stay connected, and mix their figures: so only those that fit are to meet.
 bool Joining::reaches_peer() const
 {
-    auto const answer = m_world.runner.run(
-        m_joiner,
-        {.argv = {"rabbitmqctl", "eval", ping_of(m_peer)}, .input = {}, .deadline = m_world.clock.now() + k_look_time},
-        m_world.stop);
+    auto const answer = m_world.runner.run(m_joiner,
+                                           {.argv = erlang::eval_command(erlang::k_ping, {m_peer}),
+                                            .input = {},
+                                            .deadline = m_world.clock.now() + k_look_time},
+                                           m_world.stop);
     return answer.output.starts_with("pong");
 }
 

@@ -3,6 +3,7 @@
 #include "base/broker_tool.hpp"
 #include "base/json.hpp"
 #include "base/shell.hpp"
+#include "erlang/eval.hpp"
 #include "health/findings.hpp"
 #include "runner/tool.hpp"
 
@@ -19,15 +20,7 @@ std::vector<std::string> command_of(management::Queue const& queue, RepairStep c
         return base::tool_argv({"rabbitmq-streams", "add_replica", "--vhost", queue.vhost}, {queue.name, step.node});
     }
     if (queue.type == "stream") { // on RabbitMQ 3.10, `delete_replica` refuses a node that does not run
-        return {"rabbitmqctl",
-                "eval",
-                "{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(_1, queue, _2)), {ok, ok, _} = "
-                "rabbit_stream_coordinator:delete_replica(maps:get(name, amqqueue:get_type_state(Q)), "
-                "binary_to_atom(_3, utf8)), ok.",
-                "--",
-                queue.vhost,
-                queue.name,
-                step.node};
+        return erlang::eval_command(erlang::k_delete_stream_replica, {queue.vhost, queue.name, step.node});
     }
     auto const* const verb = step.kind == RepairStep::Kind::add ? "add_member" : "delete_member";
     return base::tool_argv({"rabbitmq-queues", verb, "--vhost", queue.vhost}, {queue.name, step.node});
@@ -92,16 +85,7 @@ std::optional<base::Error> MemberChanger::take(management::Queue const& queue, R
 
 void MemberChanger::remove_stray_server(management::Queue const& queue, std::string const& node)
 {
-    std::vector<std::string> const argv{
-        "rabbitmqctl",
-        "eval",
-        "{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(_1, queue, _2)), {Name, _} = Leader = amqqueue:get_pid(Q), "
-        "Id = {Name, binary_to_atom(_3, utf8)}, {ok, Members, _} = ra:members(Leader), "
-        "lists:member(Id, Members) orelse ra:force_delete_server(quorum_queues, Id).",
-        "--",
-        queue.vhost,
-        queue.name,
-        node};
+    auto const argv = erlang::eval_command(erlang::k_delete_stray_server, {queue.vhost, queue.name, node});
     if (auto const problem = run_tool(queue, argv)) {
         throw base::Error(
             base::ExitCode::no,

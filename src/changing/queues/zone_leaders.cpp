@@ -1,5 +1,7 @@
 #include "queues/zone_leaders.hpp"
 
+#include "erlang/eval.hpp"
+
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -117,9 +119,7 @@ std::vector<LeaderTransfer> zone_transfers(std::vector<health::Queue const*> con
 
 std::vector<std::string> command_of(LeaderTransfer const& transfer)
 {
-    constexpr auto* k_transfer = "{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(_1, queue, _2)), "
-                                 "rabbit_quorum_queue:transfer_leadership(Q, binary_to_atom(_3, utf8)).";
-    return {"rabbitmqctl", "eval", k_transfer, "--", transfer.vhost, transfer.queue, transfer.to};
+    return erlang::eval_command(erlang::k_transfer_leadership, {transfer.vhost, transfer.queue, transfer.to});
 }
 
 } // namespace rmqha::queues

@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "base/last_line.hpp"
+#include "erlang/eval.hpp"
 #include "logs/words.hpp"
 #include "recover/given_up.hpp"
 #include "recover/look_around.hpp"
@@ -304,7 +305,10 @@ private:
     }
 
     /// Whether it was stopped, or else boots. Its log may be of a time before, or not be had.
-    bool says_stopped() { return rabbitmqctl({"eval", "rabbit_boot_state:get()."}).output.starts_with("stopped"); }
+    bool says_stopped()
+    {
+        return rabbitmqctl({"eval", std::string(erlang::k_boot_state.text)}).output.starts_with("stopped");
+    }
 
     base::Finished rabbitmqctl(std::vector<std::string> argv)
     {

@@ -3,7 +3,7 @@
 #include "base/error.hpp"
 #include "base/last_line.hpp"
 #include "base/units.hpp"
-#include "recover/erlang.hpp"
+#include "erlang/eval.hpp"
 #include "recover/given_up.hpp"
 #include "recover/host_faults.hpp"
 #include "recover/look.hpp"
@@ -51,13 +51,10 @@ struct Hosts {
 
     void add_cluster_ids(Facts& facts, Side const& side) const
     {
-        constexpr auto* k_ids = R"erl(
-            [io:format("~nid: ~s ~s~n", [N, Id]) || N <- [node() | nodes()],
-                Id <- [rpc:call(N, rabbit_runtime_parameters, value_global, [internal_cluster_id], 5000)], not is_tuple(Id)], ok.)erl";
         if (std::ranges::all_of(side, [](Node const* node) { return node->cluster_id.has_value(); })) {
             return; // from the look before, while a node is waited for
         }
-        std::istringstream words(output_of(side.front()->name, eval_command(k_ids)));
+        std::istringstream words(output_of(side.front()->name, erlang::eval_command(erlang::k_cluster_ids)));
         for (std::string mark, name, id; words >> mark;) {
             if (mark == "id:" && words >> name >> id && contains(names_in(side), name)) {
                 facts.node(name).cluster_id = id;

@@ -2,7 +2,7 @@
 
 #include "base/first_few.hpp"
 #include "base/shell.hpp"
-#include "recover/erlang.hpp"
+#include "erlang/eval.hpp"
 #include "recover/replica_decision.hpp"
 
 #include <fmt/format.h>
@@ -14,29 +14,6 @@ namespace rmqha::recover {
 namespace {
 
 using UnsyncedQueues = std::vector<UnsyncedQueue>;
-
-/// One call for all queues, since the tool takes a second to start. One that fails does not hold up the others.
-constexpr auto* k_sync_mirrors = R"erl(
-case [{{amqqueue:get_name(Q), Result}}
-      || Q <- rabbit_amqqueue:list(),
-         Mirrors = [_ | _] <- [amqqueue:get_slave_pids(Q)], Mirrors -- amqqueue:get_sync_slave_pids(Q) /= [],
-         [{{_, Count}}, {{_, Bytes}}] <- [catch rabbit_amqqueue:info(Q, [messages, message_bytes])],
-         Count =< {}, Bytes =< {},
-         Result <- [catch rabbit_amqqueue:sync_mirrors(amqqueue:get_pid(Q))], Result /= ok] of
-    [] -> ok;
-    [First | _] -> error(First) end.
-)erl";
-
-/// A queue that starts before the vhosts of the other nodes gets no mirrors there, and does not try again. It does when
-/// the version of its policy has risen. The call to each queue returns when it has handled that.
-constexpr auto* k_add_mirrors = R"erl(
-Raise = fun(Q) -> amqqueue:set_policy_version(Q, amqqueue:get_policy_version(Q) + 1) end,
-[begin try rabbit_amqqueue:update(amqqueue:get_name(Q), Raise)
-       catch exit:{aborted, no_transaction} -> mnesia:sync_transaction(fun() -> rabbit_amqqueue:update(amqqueue:get_name(Q), Raise) end) end,
-       rabbit_amqqueue:update_mirroring(Pid), catch gen_server2:call(Pid, {info, [name]}, 5000) end
- || Q <- rabbit_amqqueue:list(), Pid <- [amqqueue:get_pid(Q)], amqqueue:get_type(Q) == rabbit_classic_queue,
-    {_, Wanted} <- [rabbit_mirror_queue_misc:suggested_queue_nodes(Q)], length(amqqueue:get_slave_pids(Q)) < length(Wanted)], ok.
-)erl";
 
 template <typename Test>
 UnsyncedQueues unsynced_where(Facts const& facts, Test test)
@@ -79,21 +56,21 @@ std::optional<Decision> step_for_mirrors(Facts const& facts, Tried const& tried)
                     .node = node,
                     .reason = reason,
                     .loss = {},
-                    .commands = {{node, eval_command(k_add_mirrors)}},
+                    .commands = {{node, erlang::eval_command(erlang::k_add_mirrors)}},
                     .finishing = true,
                     .is_checked = true};
     }
     auto const short_ones = unsynced_where(facts, [](UnsyncedQueue const& queue) { return queue.is_short(); });
     if (!short_ones.empty() && tried.times("sync", node) < k_attempts) {
-        return Step{
-            .code = "sync",
-            .node = node,
-            .reason = "mirrors are not synchronised for " + text_of(short_ones),
-            .loss = {},
-            .commands = {{node, eval_command(fmt::format(fmt::runtime(k_sync_mirrors), UnsyncedQueue::k_most_messages,
-                                                         UnsyncedQueue::k_most_bytes))}},
-            .finishing = true,
-            .is_checked = true};
+        return Step{.code = "sync",
+                    .node = node,
+                    .reason = "mirrors are not synchronised for " + text_of(short_ones),
+                    .loss = {},
+                    .commands = {{node, erlang::eval_command(erlang::k_sync_mirrors,
+                                                             {std::to_string(UnsyncedQueue::k_most_messages),
+                                                              std::to_string(UnsyncedQueue::k_most_bytes)})}},
+                    .finishing = true,
+                    .is_checked = true};
     }
     auto const busy = unsynced_where(facts, [](UnsyncedQueue const& queue) { return !queue.messages; });
     return busy.empty()

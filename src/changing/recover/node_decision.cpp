@@ -1,6 +1,6 @@
+#include "erlang/eval.hpp"
 #include "orchestrator/remedies.hpp"
 #include "recover/decision.hpp"
-#include "recover/erlang.hpp"
 #include "recover/host_faults.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/replacement.hpp"
@@ -292,8 +292,6 @@ Decision in_crash_loop(Facts const& facts, Node node, Tried const& tried)
 /// RabbitMQ 3.13 starts a Khepri store even while it uses Mnesia, and cannot use one that a later release has opened.
 Decision reset_unused_khepri(Node const& node, Tried const& tried)
 {
-    constexpr auto* k_delete_store = "false = rabbit_feature_flags:is_enabled(khepri_db, non_blocking), "
-                                     "ok = ra:force_delete_server(coordination, {rabbitmq_metadata, node()}).";
     std::string const reason = "its boot waits for a Khepri store that it does not use, as after a downgrade";
     if (tried.contains("reset-khepri", node.name)) {
         return no_help(node, reason);
@@ -302,7 +300,9 @@ Decision reset_unused_khepri(Node const& node, Tried const& tried)
                 .node = node.name,
                 .reason = reason,
                 .loss = {},
-                .commands = {{node.name, eval_command(k_delete_store)}, {node.name, Act::stop}, {node.name, Act::start}}};
+                .commands = {{node.name, erlang::eval_command(erlang::k_delete_unused_khepri)},
+                             {node.name, Act::stop},
+                             {node.name, Act::start}}};
 }
 
 /// Its process runs, and it does not serve.

@@ -3,7 +3,7 @@
 #include "base/broker_tool.hpp"
 #include "base/pattern.hpp"
 #include "base/shell.hpp"
-#include "recover/erlang.hpp"
+#include "erlang/eval.hpp"
 #include "recover/sides.hpp"
 
 #include <fmt/format.h>
@@ -22,32 +22,6 @@ using ReplicaState = Replica::State;
 
 constexpr std::size_t k_names_in_pattern = 100; ///< of 255 bytes each, within the limits of PCRE and of one argument
 constexpr int k_replica_attempts = 5;           ///< a group takes one change of its members at a time
-
-/// A member without data is taken out of its group, so that it never votes with an empty log; it is added anew later.
-constexpr auto* k_restore_quorum_members = R"erl(
-[case ra:restart_server(quorum_queues, {Name, node()}) of
-     {error, Why} when Why == not_started; Why == name_not_registered -> rabbit_quorum_queue:delete_member(Q, node());
-     Result -> Result end
- || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue,
-    {Name, _} <- [amqqueue:get_pid(Q)], whereis(Name) == undefined, #{nodes := Nodes} <- [amqqueue:get_type_state(Q)],
-    lists:member(node(), if is_map(Nodes) -> maps:keys(Nodes); true -> Nodes end)].
-)erl";
-
-/// The leader adds a member on each node that has none, once a minute or when told to. It never does while it still
-/// counts the one that was lost with the node's data.
-constexpr auto* k_restore_coordinator_member = R"erl(
-Name = rabbit_stream_coordinator, Own = {Name, node()}, Others = [{Name, N} || N <- nodes()],
-case ra:restart_server(coordination, Own) of
-    {error, Why} when Why == not_started; Why == name_not_registered -> ra:remove_member(Others, Own);
-    _ -> ok end,
-Await = fun Await(Left) ->
-    {ok, Members, Leader} = ra:members(Others ++ [Own]),
-    case lists:member(Own, Members) andalso is_pid(whereis(Name)) of
-        false when Left > 0 ->
-            ra:cast_aux_command(Leader, maybe_resize_coordinator_cluster), timer:sleep(1000), Await(Left - 1);
-        true -> ok end end,
-Await(30).
-)erl";
 
 template <typename Test>
 Groups groups_where(Census const& census, Test test)
@@ -232,10 +206,10 @@ std::optional<Step> restore_step(Census const& census, std::string const& node)
               .finishing = true,
               .is_checked = true};
     if (has_kind(stopped, GroupKind::quorum)) {
-        step.commands.push_back({node, eval_command(k_restore_quorum_members)});
+        step.commands.push_back({node, erlang::eval_command(erlang::k_restore_quorum_members)});
     }
     if (has_kind(stopped, GroupKind::coordinator)) {
-        step.commands.push_back({node, eval_command(k_restore_coordinator_member)});
+        step.commands.push_back({node, erlang::eval_command(erlang::k_restore_coordinator_member)});
     }
     return step;
 }

@@ -1,8 +1,8 @@
 #include "recover/rescue_steps.hpp"
 
 #include "base/units.hpp"
+#include "erlang/eval.hpp"
 #include "recover/backup.hpp"
-#include "recover/erlang.hpp"
 #include "recover/given_up.hpp"
 #include "recover/losses.hpp"
 #include "release/releases.hpp"
@@ -23,103 +23,6 @@ using Plans = std::vector<GroupPlan const*>;
 using PlanOutcome = GroupPlan::Outcome;
 
 constexpr std::size_t k_queues_in_command = 50; ///< their names fit into one argument
-
-/// Makes the first node's member the only one, and then adds the other survivors' again: they catch up with it.
-constexpr std::string_view k_force_group = R"erl(
-Atoms = fun(Names) -> [binary_to_atom(N, utf8) || N <- Names] end,
-Retry = fun Retry(F, Left) -> try F() catch _:_ when Left > 0 -> timer:sleep(100), Retry(F, Left - 1) end end,
-Force = fun(Name, [Best | Others]) ->
-    ok = ra_server_proc:force_shrink_members_to_current_member({Name, Best}),
-    Retry(fun() -> {ok, [_], _} = ra:members({Name, Best}) end, 300),
-    [Retry(fun() -> case ra:add_member({Name, Best}, {Name, N}) of
-         {ok, _, _} -> ok; {error, already_member} -> ok end end, 300) || N <- Others],
-    ok end,
-)erl";
-
-constexpr std::string_view k_force_named_group = R"erl(
-Force(binary_to_atom(_1, utf8), Atoms(binary:split(_2, <<",">>, [global]))).
-)erl";
-
-constexpr std::string_view k_force_quorum_queues = R"erl(
-lists:foreach(fun([VHost, Queue, Survivors]) -> try
-    Id = rabbit_misc:r(VHost, queue, Queue), Nodes = Atoms(Survivors),
-    {ok, Q} = rabbit_amqqueue:lookup(Id), {Name, _} = amqqueue:get_pid(Q),
-    [rpc:call(N, ra, restart_server, [quorum_queues, {Name, N}])
-     || N <- Nodes, rpc:call(N, erlang, whereis, [Name]) == undefined],
-    Force(Name, Nodes),
-    Uids = maps:from_list([{N, <<_/binary>> = rpc:call(N, ra_directory, uid_of, [quorum_queues, Name])} || N <- Nodes]),
-    rabbit_amqqueue:update(Id, fun(Old) ->
-        State = #{nodes := Were} = amqqueue:get_type_state(Old),
-        amqqueue:set_type_state(amqqueue:set_pid(Old, {Name, hd(Nodes)}),
-                                State#{nodes := if is_map(Were) -> Uids; true -> Nodes end}) end)
-    catch _:Why -> Skip(VHost, Queue, Why) end end, rabbit_json:decode(_1)).
-)erl";
-
-/// A stream elects a writer when a majority of its replicas has reported its last offset, and each change of its
-/// replicas begins an election. Two things keep that from ever ending, because the coordinator does not ask a stopped
-/// writer a second time. So all lost replicas are deleted at once. And a survivor that is the stopped writer is elected
-/// first, by reporting the lost replicas as empty.
-constexpr std::string_view k_shrink_lost_streams = R"erl(
-Lost = [binary_to_atom(N, utf8) || N <- binary:split(_1, <<",">>, [global])],
-{ok, _, Leader} = ra:members([{rabbit_stream_coordinator, N} || N <- [node() | nodes()] -- Lost]),
-Send = fun(Command) -> ra:pipeline_command(Leader, Command, no_correlation, normal) end,
-Runs = fun({running, _, Pid}) -> rpc:call(node(Pid), erlang, is_process_alive, [Pid]) == true; (_) -> false end,
-Shrink = fun Shrink(Id, Left) when Left > 0 ->
-    {ok, #{epoch := Epoch, members := Members}} =
-        rpc:call(element(2, Leader), rabbit_stream_coordinator, stream_overview, [Id]),
-    Kept = maps:values(maps:without(Lost, Members)), Gone = maps:to_list(maps:with(Lost, Members)),
-    case [State || Gone /= [], #{role := {writer, _}, state := State} <- Kept, not Runs(State)] of
-        [] -> [Send({delete_replica, Id, #{node => N}}) || Kept /= [], {N, _} <- Gone];
-        _ -> [Send({member_stopped, Id, #{node => N, index => Index, epoch => Epoch, tail => empty}})
-              || lists:all(fun(#{state := State}) -> element(1, State) == stopped end, Kept),
-                 {N, #{current := {stopping, Index}}} <- Gone],
-             timer:sleep(250), Shrink(Id, Left - 1) end end,
-lists:foreach(fun([VHost, Stream, _]) -> try
-    {ok, Q} = Lookup(VHost, Stream),
-    Shrink(maps:get(name, amqqueue:get_type_state(Q)), 120)
-    catch _:Why -> Skip(VHost, Stream, Why) end end, rabbit_json:decode(_2)).
-)erl";
-
-constexpr std::string_view k_delete_lost_queues = R"erl(
-lists:foreach(fun([VHost, Queue, _]) -> try
-    case Lookup(VHost, Queue) of
-        {ok, Q} -> Delete(Q);
-        {error, not_found} -> ok end
-    catch _:Why -> Skip(VHost, Queue, Why) end end, rabbit_json:decode(_1)).
-)erl";
-
-/// A node that boots erases its mirrors of queues that another node leads. This makes the stopped mirrors of the lost
-/// nodes' queues their leaders, also on a node that waits for its peers. `forget_cluster_node --offline` does the same,
-/// but also deletes the queues without a mirror unannounced, and before RabbitMQ 3.13 the streams of those nodes.
-/// A node that stopped as the leader is not among the recoverable mirrors, so the node's own disk counts, too.
-constexpr std::string_view k_promote_mirrors = R"erl(
-Atoms = fun(Names) -> [binary_to_atom(N, utf8) || N <- binary:split(Names, <<",">>, [global])] end,
-yes = mnesia:force_load_table(rabbit_durable_queue), ok = mnesia:wait_for_tables([rabbit_durable_queue], 60000),
-Mirrors = fun(Q) -> try amqqueue:get_recoverable_slaves(Q) of L when is_list(L) -> L; _ -> [] catch _:_ -> [] end end,
-Dir = mnesia:system_info(directory),
-OnDisk = maps:from_list([{hd(binary:split(<<Text/binary, "INDEX: ">>, [<<0>>, <<10, "INDEX: ">>])), [node()]}
-                         || File <- filelib:wildcard("msg_stores/vhosts/*/queues/*/.queue_name", Dir),
-                            {ok, Text} <- [file:read_file(filename:join(Dir, File))]]),
-Holders = fun(Q) -> {_, VHost, _, Name} = amqqueue:get_name(Q),
-    maps:get(<<"VHOST: ", VHost/binary, 10, "QUEUE: ", Name/binary>>, OnDisk, []) ++ Mirrors(Q) end,
-{atomic, _} = mnesia:sync_transaction(fun() ->
-    [mnesia:write(rabbit_durable_queue, amqqueue:set_pid(Q, rabbit_misc:node_to_fake_pid(Best)), write)
-     || Q <- mnesia:match_object(rabbit_durable_queue, amqqueue:pattern_match_all(), write),
-        is_pid(amqqueue:get_pid(Q)), lists:member(node(amqqueue:get_pid(Q)), Atoms(_1)),
-        Best <- lists:sublist([N || N <- Atoms(_2), lists:member(N, Holders(Q))], 1)] end),
-ok = mnesia:sync_log().
-)erl";
-
-/// What `forget_cluster_node` does besides; it refuses a node that the forced metadata store has dropped already.
-constexpr std::string_view k_drop_lost_members = R"erl(
-Node = binary_to_atom(_1, utf8), rabbit_quorum_queue:shrink_all(Node),
-catch ra:remove_member({rabbit_stream_coordinator, node()}, {rabbit_stream_coordinator, Node}), ok.
-)erl";
-
-std::string comma_list(std::vector<std::string> const& names)
-{
-    return fmt::format("{}", fmt::join(names, ","));
-}
 
 std::vector<std::string> surviving_nodes(GroupPlan const& plan)
 {
@@ -145,8 +48,8 @@ Plans plans_of(RescuePlan const& plan, ReplicaGroup::Kind kind, PlanOutcome outc
     return plans_where(plan, [&](GroupPlan const& one) { return one.group.kind == kind && one.outcome == outcome; });
 }
 
-/// Runs `expressions` for batches of the queues. Their last argument is JSON: [[vhost, name, survivors], ...].
-void add_batches(Step& step, std::string_view expressions, Plans const& queues, Argv arguments = {})
+/// Runs the script for batches of the queues. Its last argument is JSON: [[vhost, name, survivors], ...].
+void add_batches(Step& step, erlang::Script script, Plans const& queues, Argv arguments = {})
 {
     arguments.emplace_back();
     for (std::size_t first = 0; first < queues.size(); first += k_queues_in_command) {
@@ -156,13 +59,13 @@ void add_batches(Step& step, std::string_view expressions, Plans const& queues, 
             batch.push_back(nlohmann::json::array({group.vhost, group.name, surviving_nodes(*queues[i])}));
         }
         arguments.back() = batch.dump(-1, ' ', true); // ASCII, whatever the host's locale
-        step.commands.push_back({step.node, eval_command(fmt::format("{}{}", k_skip_queue, expressions), arguments)});
+        step.commands.push_back({step.node, erlang::eval_command(script, arguments)});
     }
 }
 
 void add_deletions(Step& step, Plans const& queues)
 {
-    add_batches(step, fmt::format("{}{}{}", k_look_up_queue, k_delete_queue, k_delete_lost_queues), queues);
+    add_batches(step, erlang::k_delete_lost_queues, queues);
 }
 
 Command force_command(GroupPlan const& plan)
@@ -170,8 +73,7 @@ Command force_command(GroupPlan const& plan)
     auto const nodes = surviving_nodes(plan);
     auto const* const name =
         plan.group.kind == ReplicaGroup::Kind::metadata ? "rabbitmq_metadata" : "rabbit_stream_coordinator";
-    return {nodes.front(),
-            eval_command(fmt::format("{}{}", k_force_group, k_force_named_group), {name, comma_list(nodes)})};
+    return {nodes.front(), erlang::eval_command(erlang::k_force_named_group, {name, erlang::list(nodes)})};
 }
 
 void add_backups(Step& step, Facts const& facts, RescueOptions const& options)
@@ -234,7 +136,8 @@ Command promote_command(Facts const& facts, RescueOptions const& options, Node c
             holders.insert(node.name == first.name ? holders.begin() : holders.end(), node.name);
         }
     }
-    return {first.name, eval_command(k_promote_mirrors, {comma_list(options.lost), comma_list(holders)})};
+    return {first.name,
+            erlang::eval_command(erlang::k_promote_mirrors, {erlang::list(options.lost), erlang::list(holders)})};
 }
 
 /// Has no numbers of messages, which change while the question is asked.
@@ -362,8 +265,7 @@ std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options,
     for (auto const* const metadata : plans_of(plan, GroupKind::metadata, PlanOutcome::forced)) {
         add("force-metadata", "the metadata store has lost its majority").commands = {force_command(*metadata)};
     }
-    add_batches(add("force-queues", "quorum queues have lost their majority"),
-                fmt::format("{}{}", k_force_group, k_force_quorum_queues),
+    add_batches(add("force-queues", "quorum queues have lost their majority"), erlang::k_force_quorum_queues,
                 plans_of(plan, GroupKind::quorum, PlanOutcome::forced));
     for (auto const* const coordinator : plans_of(plan, GroupKind::coordinator, PlanOutcome::forced)) {
         add("force-coordinator", "the stream coordinator has lost its majority").commands = {
@@ -374,8 +276,8 @@ std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options,
                (one.outcome == PlanOutcome::forced || one.outcome == PlanOutcome::kept);
     });
     if (facts.census->find(GroupKind::coordinator) != nullptr) {
-        add_batches(add("shrink-streams", "streams still count the lost replicas"),
-                    fmt::format("{}{}", k_look_up_queue, k_shrink_lost_streams), streams, {comma_list(options.lost)});
+        add_batches(add("shrink-streams", "streams still count the lost replicas"), erlang::k_shrink_lost_streams,
+                    streams, {erlang::list(options.lost)});
     }
     add_deletions(add("delete-queues", "queues have no replica left"),
                   plans_where(plan, [](GroupPlan const& one) { return one.outcome == PlanOutcome::deleted; }));
@@ -386,7 +288,7 @@ std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options,
                 bool const raft = one.group.kind == GroupKind::quorum || one.group.kind == GroupKind::coordinator;
                 return raft && one.outcome == PlanOutcome::kept && one.group.on(lost) != nullptr;
             })) {
-            forget.commands.push_back({speaker.name, eval_command(k_drop_lost_members, {lost})});
+            forget.commands.push_back({speaker.name, erlang::eval_command(erlang::k_drop_lost_members, {lost})});
         }
         if (!dropped && contains(speaker.members, lost)) {
             forget.commands.push_back({speaker.name, Argv{"rabbitmqctl", "forget_cluster_node", lost}});

@@ -3,31 +3,12 @@
 #include "base/encoding.hpp"
 #include "base/last_line.hpp"
 #include "base/random.hpp"
-#include "recover/erlang.hpp"
 #include "runner/tool.hpp"
 #include "site/site.hpp"
 
 #include <algorithm>
 
 namespace rmqha::site {
-namespace {
-
-/// The arguments are in Base64: vhost, prefix, suffix, and QUEUE or QUEUE:LINK_NAME between commas. Returns how many
-/// queues are not as they should be. An option that is somebody else's stays.
-constexpr char const* k_set_extra_bcc = R"(
-    [Vhost, Prefix, Suffix] = [base64:decode(binary:part(A, 1, byte_size(A) - 1)) || A <- [_1, _2, _3]],
-    Names = [[base64:decode(N) || N <- binary:split(P, <<58>>)] || P <- binary:split(_4, <<44>>, [global, trim_all])],
-    Has = fun(Q) -> maps:with([extra_bcc], amqqueue:get_options(Q)) end,
-    Wanted = fun(Q) -> N = element(4, amqqueue:get_name(Q)),
-        maps:from_list([{extra_bcc, <<Prefix/binary, (lists:last(P))/binary, Suffix/binary>>} || P <- Names, hd(P) =:= N]) end,
-    IsOurs = fun(Q) -> binary:longest_common_prefix([maps:get(extra_bcc, Has(Q), Prefix), Prefix]) =:= byte_size(Prefix) end,
-    Wrong = fun() -> [Q || Q <- rabbit_amqqueue:list(Vhost), Has(Q) =/= Wanted(Q), IsOurs(Q) or (map_size(Wanted(Q)) > 0)] end,
-    Set = fun(Q) -> amqqueue:set_options(Q, maps:merge(maps:remove(extra_bcc, amqqueue:get_options(Q)), Wanted(Q))) end,
-    [rabbit_amqqueue:update(amqqueue:get_name(Q), Set) || Q <- Wrong(), IsOurs(Q)],
-    length(Wrong()).)";
-
-} // namespace
-
 topology::Binding extra_bcc_mark(std::string const& queue, std::string const& downstream_cluster)
 {
     return {inlet_exchange(queue),
@@ -48,8 +29,10 @@ ExtraBcc::ExtraBcc(Site& site, HostsOf const& hosts_of) : m_site(site), m_hosts(
     for (auto const& node : m_hosts.nodes) {
         try {
             m_node = node;
-            evaluate("true = rabbit:is_running().", {});
-            return;
+            if (evaluate(erlang::k_is_running, {}) == "true") {
+                return;
+            }
+            failure = failure.empty() ? fmt::format("{}: RabbitMQ is not running", node) : failure;
         } catch (base::Error const& error) {
             failure = failure.empty() ? error.what() : failure;
         }
@@ -58,11 +41,10 @@ ExtraBcc::ExtraBcc(Site& site, HostsOf const& hosts_of) : m_site(site), m_hosts(
                       "Put the way to the hosts into the site's context: see the runner options in rmqha(1).");
 }
 
-std::string ExtraBcc::evaluate(std::string_view expressions, std::vector<std::string> const& arguments)
+std::string ExtraBcc::evaluate(erlang::Script script, std::vector<std::string> const& arguments)
 {
     auto& session = m_site.session();
-    runner::Job const job{
-        recover::eval_command(expressions, arguments), {}, session.clock.now() + std::chrono::minutes(2)};
+    runner::Job const job{erlang::eval_command(script, arguments), {}, session.clock.now() + std::chrono::minutes(2)};
     return base::last_line(runner::run_well(*m_hosts.runner, m_node, job, session.stop));
 }
 
@@ -73,7 +55,7 @@ void ExtraBcc::set(Targets const& targets)
     for (auto const& queue : targets.queues) {
         queues += argument(queue) + (can_federate(queue) ? "" : ":" + base::to_base64(link_name(queue)));
     }
-    auto const wrong = evaluate(k_set_extra_bcc,
+    auto const wrong = evaluate(erlang::k_set_extra_bcc,
                                 {argument(targets.vhost), argument(targets.prefix), argument(targets.suffix), queues});
     if (wrong != "0") {
         throw base::Error(base::ExitCode::partial,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "erlang/eval.hpp"
 #include "runner/runner.hpp"
 #include "site/coverage.hpp"
 
@@ -49,7 +50,7 @@ public:
     void set(Targets const& targets);
 
 private:
-    std::string evaluate(std::string_view expressions, std::vector<std::string> const& arguments);
+    std::string evaluate(erlang::Script script, std::vector<std::string> const& arguments);
 
     Site& m_site;
     Hosts m_hosts;

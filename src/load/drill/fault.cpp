@@ -1,11 +1,11 @@
 #include "drill/fault.hpp"
 
-#include "runner/runner.hpp"
-#include "runner/tool.hpp"
-
 #include "base/error.hpp"
 #include "base/process.hpp"
 #include "base/stop.hpp"
+#include "erlang/eval.hpp"
+#include "runner/runner.hpp"
+#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 
@@ -66,12 +66,6 @@ void for_all_at_once(Items& items, Work const& work)
     }
 }
 
-/// "['rabbit@a', 'rabbit@b']"
-std::string erlang_list(std::vector<std::string> const& nodes)
-{
-    return nodes.empty() ? "[]" : fmt::format("['{}']", fmt::join(nodes, "', '"));
-}
-
 std::vector<std::string> nodes_outside(std::vector<std::string> const& group, Site const& site)
 {
     auto others = site.nodes;
@@ -105,22 +99,14 @@ public:
             m_restarting = false;
             return;
         case FaultKind::partition:
-            // Neither side takes the other's cookie any more; clients notice nothing of that.
-            // All peers at once, or nearly: those who still see the node while others do not act on that.
-            eval(fmt::format("[erlang:set_cookie(N, wrong) || N <- {0}], [erlang:disconnect_node(N) || N <- {0}].",
-                             group.size() == 1 ? "nodes()" : erlang_list(nodes_outside(group, m_site))),
-                 stop);
+            eval(erlang::k_disconnect, stop,
+                 {group.size() == 1 ? "connected" : erlang::list(nodes_outside(group, m_site))});
             return;
         case FaultKind::close_connections:
-            // connections_local() is what 3.8's first releases call it.
-            eval("[rabbit_networking:close_connection(P, \"rmqha failover drill\") || P <- "
-                 "case erlang:function_exported(rabbit_networking, local_connections, 0) of "
-                 "true -> rabbit_networking:local_connections(); "
-                 "false -> rabbit_networking:connections_local() end].",
-                 stop);
+            eval(erlang::k_close_connections, stop);
             return;
         case FaultKind::memory_alarm:
-            m_watermark = eval("vm_memory_monitor:get_vm_memory_high_watermark().", stop);
+            m_watermark = eval(erlang::k_memory_watermark, stop);
             tool({"rabbitmqctl", "set_vm_memory_high_watermark", "0.0001"}, stop);
             return;
         case FaultKind::drain:
@@ -175,10 +161,7 @@ public:
 
     void reconnect(std::vector<std::string> const& peers) const
     {
-        eval(fmt::format("Peers = {}, [erlang:set_cookie(N, erlang:get_cookie()) || N <- Peers], "
-                         "[net_kernel:connect_node(N) || N <- Peers].",
-                         erlang_list(peers)),
-             m_never);
+        eval(erlang::k_reconnect, m_never, {erlang::list(peers)});
     }
 
 private:
@@ -204,9 +187,9 @@ private:
         });
     }
 
-    std::string eval(std::string const& expression, base::Stop const& stop) const
+    std::string eval(erlang::Script script, base::Stop const& stop, std::vector<std::string> const& values = {}) const
     {
-        return tool({"rabbitmqctl", "-q", "eval", expression}, stop);
+        return tool(erlang::eval_command(script, values), stop);
     }
 
     /// A stop that was interrupted goes on in the node, which cannot start before it is over.
@@ -245,8 +228,8 @@ private:
     /// Until the node's alarm is gone, which blocks publishers everywhere.
     void await_memory()
     {
-        std::string const alarmed = "lists:keymember({resource_limit, memory, node()}, 1, rabbit_alarm:get_alarms()).";
-        for (auto const deadline = m_site.clock.now() + k_tool_time; eval(alarmed, m_never).starts_with("true");) {
+        for (auto const deadline = m_site.clock.now() + k_tool_time;
+             eval(erlang::k_has_memory_alarm, m_never).starts_with("true");) {
             if (m_site.clock.now() >= deadline) {
                 throw Error(ExitCode::unavailable, m_node + ": its memory alarm does not clear",
                             "Check its memory use: rmqha monitor status");

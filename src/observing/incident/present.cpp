@@ -1,6 +1,7 @@
 #include "incident/present.hpp"
 
 #include "base/last_line.hpp"
+#include "erlang/eval.hpp"
 #include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
 
@@ -16,7 +17,7 @@ using runner::ProcessState;
 
 void ask_whether_it_serves(Present& present, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
 {
-    auto const said = runner.run(present.node, {{"rabbitmqctl", "eval", "rabbit:is_running()."}, {}, deadline}, stop);
+    auto const said = runner.run(present.node, {erlang::eval_command(erlang::k_is_running), {}, deadline}, stop);
     auto const answer = base::last_line(said.output);
     present.serves = answer == "true";
     if (!present.serves && answer != "false") {

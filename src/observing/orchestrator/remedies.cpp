@@ -1,6 +1,7 @@
 #include "orchestrator/remedies.hpp"
 
 #include "base/shell.hpp"
+#include "erlang/eval.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -159,9 +160,7 @@ Lines pass_startup_probe(Facts const& facts, std::string const& node)
         member->state != runner::SetMember::State::starting) {
         return {};
     }
-    return in_pods(facts, {node},
-                   "rabbitmqctl eval 'application:set_env(rabbit, cluster_formation, [{target_cluster_size_hint, 1} | "
-                   "application:get_env(rabbit, cluster_formation, [])]).'");
+    return in_pods(facts, {node}, base::shell_line(erlang::eval_command(erlang::k_expect_one_node)));
 }
 
 Lines send_clients_to(Facts const& facts, std::string const& node)

@@ -3,6 +3,7 @@
 #include "base/broker_tool.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
+#include "erlang/eval.hpp"
 #include "flow/phrases.hpp"
 #include "release/features.hpp"
 
@@ -125,7 +126,7 @@ public:
 
     std::string flush_command() const
     {
-        return base::tool_line({"rabbitmqctl", "-n", m_node, "eval", "ra_log_wal:force_roll_over(ra_log_wal)."});
+        return base::tool_line({"rabbitmqctl", "-n", m_node, "eval", std::string(erlang::k_flush_raft_log.text)});
     }
 
     std::string gc_command() const { return base::tool_line({"rabbitmqctl", "-n", m_node, "force_gc"}); }

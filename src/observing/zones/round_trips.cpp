@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "erlang/eval.hpp"
 #include "runner/tool.hpp"
 
 #include <nlohmann/json.hpp>
@@ -10,16 +11,6 @@
 
 namespace rmqha::zones {
 namespace {
-
-/// Prints a list with the median of 11 calls for each pair, in microseconds, or -1. The list begins with a -1, so that
-/// Erlang never prints it as a string.
-constexpr char const* k_round_trip_probe =
-    "Nodes = [binary_to_atom(N, utf8) || N <- binary:split(_1, <<\",\">>, [global])], Self = self(), "
-    "Probe = fun(A, B) -> {T, B} = rpc:call(A, timer, tc, [rpc, call, [B, erlang, node, [], 3000]], 6000), T end, "
-    "Median = fun(A, B) -> try lists:nth(6, lists:sort([Probe(A, B) || _ <- lists:seq(1, 11)])) "
-    "catch _:_ -> -1 end end, "
-    "Pids = [spawn(fun() -> Self ! {self(), Median(A, B)} end) || A <- Nodes, B <- Nodes, A < B], "
-    "[-1 | [receive {P, M} -> M end || P <- Pids]].";
 
 /// A pair for each two of `all`; `output` has those of the `probed` nodes.
 std::vector<RoundTrip> read_round_trips(std::string const& output, std::set<std::string> const& all,
@@ -47,11 +38,7 @@ std::vector<RoundTrip> read_round_trips(std::string const& output, std::set<std:
 
 std::vector<std::string> round_trip_command(std::set<std::string> const& nodes)
 {
-    std::string list;
-    for (auto const& node : nodes) {
-        list += (list.empty() ? "" : ",") + node;
-    }
-    return {"rabbitmqctl", "eval", k_round_trip_probe, "--", list};
+    return erlang::eval_command(erlang::k_round_trips, {erlang::list({nodes.begin(), nodes.end()})});
 }
 
 RoundTrips measure_round_trips(health::Snapshot const& snapshot, runner::Runner& runner, base::TimePoint deadline,

@@ -1,0 +1,2 @@
+%% The plugins that the file of enabled plugins names.
+{ok, File} = application:get_env(rabbit, enabled_plugins_file), rabbit_plugins:read_enabled(File).

@@ -1,0 +1,2 @@
+%% Whether the node has booted, and its application runs.
+rabbit:is_running().
