@@ -1,6 +1,9 @@
 %% A member without data is taken out of its group, so that it never votes with an empty log; it is added anew later.
-[case ra:restart_server(quorum_queues, {Name, node()}) of
-     {error, Why} when Why == not_started; Why == name_not_registered -> rabbit_quorum_queue:delete_member(Q, node());
+%% to 3.8: ra:restart_server/1
+-include("ra_systems.hrl").
+[case if HasSystems -> ra:restart_server(quorum_queues, {Name, node()}); true -> ra:restart_server({Name, node()}) end of
+     {error, Why} when Why == not_started; Why == name_not_registered ->
+         {_, VHost, _, Queue} = amqqueue:get_name(Q), rabbit_quorum_queue:delete_member(VHost, Queue, node());
      Result -> Result end
  || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue,
     {Name, _} <- [amqqueue:get_pid(Q)], whereis(Name) == undefined, #{nodes := Nodes} <- [amqqueue:get_type_state(Q)],
