@@ -182,12 +182,12 @@ base::ExitCode peek(Context& context, ConsumeOptions const& options)
     auto const facts = facts_of(context, consumed.queue);
     transfer::Browsing const browsing(facts, transfer::mark_path(context.settings(), consumed.queue));
     browsing.configure(consumed);
-    if (auto const objection = browsing.objection()) {
-        topology::refuse(topology::unaccepted({*objection}, topology::Impact::loss, options.accepted.keys()));
-    }
-    if (auto const delay = browsing.delay()) {
-        topology::refuse(topology::unaccepted({*delay}, topology::Impact::change, options.accepted.keys()));
-        context.console.warn(fmt::format("queue \"{}\": {}", consumed.queue, delay->text));
+    auto const objections = browsing.objections();
+    topology::refuse(topology::unaccepted(objections, topology::Impact::change, options.accepted.keys()));
+    for (auto const& one : objections) {
+        if (one.key != transfer::Browsing::k_key) { // the safety copy reports what the limit drops
+            context.console.warn(fmt::format("queue \"{}\": {}", consumed.queue, one.text));
+        }
     }
     transfer::SafetyCopy copy(context, facts, {.in_flight = consumed.count, .accepted = options.accepted.keys()});
     copy.guard(consumed);

@@ -59,7 +59,18 @@ bool Browsing::is_marked() const
     }
 }
 
-std::optional<topology::Difference> Browsing::objection() const
+std::vector<topology::Difference> Browsing::objections() const
+{
+    std::vector<topology::Difference> all;
+    for (auto const& one : {limit(), delay()}) {
+        if (one) {
+            all.push_back(*one);
+        }
+    }
+    return all;
+}
+
+std::optional<topology::Difference> Browsing::limit() const
 {
     if (m_facts.ready == 0 || !(has_low_limit() || is_marked())) {
         return std::nullopt;
@@ -79,7 +90,7 @@ std::optional<topology::Difference> Browsing::objection() const
 
 std::optional<topology::Difference> Browsing::cost() const
 {
-    if (m_facts.ready == 0 || !counts_returns()) {
+    if (m_facts.ready == 0 || !counts_returns() || limit()) {
         return std::nullopt;
     }
     auto const& behavior = m_facts.behavior;

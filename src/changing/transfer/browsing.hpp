@@ -37,12 +37,11 @@ public:
     bool counts_returns() const;
     bool has_low_limit() const;
     bool is_marked() const;
-    /// Why the queue should not be read.
-    std::optional<topology::Difference> objection() const;
-    /// What reading costs where there is no objection; nothing when it is free.
+    /// All that speaks against giving messages back: the delivery limit (k_key), and from RabbitMQ 4.3 on that the
+    /// queue withholds them (k_delay_key; a note if that is for seconds).
+    std::vector<topology::Difference> objections() const;
+    /// What reading costs where the delivery limit is no objection; nothing when it is free.
     std::optional<topology::Difference> cost() const;
-    /// That the queue withholds what is given back (RabbitMQ 4.3): a note for seconds, else an obstacle.
-    std::optional<topology::Difference> delay() const;
     /// A message that was given back so often is close to the limit, or to the broker's default if that is not known.
     std::optional<std::int64_t> worn_at() const;
 
@@ -56,6 +55,9 @@ public:
     void clear_mark() const;
 
 private:
+    std::optional<topology::Difference> limit() const;
+    std::optional<topology::Difference> delay() const;
+
     QueueFacts m_facts;
     std::filesystem::path m_mark;
 };

@@ -108,19 +108,16 @@ void Move::Run::find_source_differences()
     // A move gives nothing back, unless the target refuses messages in a way that cannot be foreseen.
     bool const may_give_back = !m_target || !m_target->behavior || m_target->behavior->max_length_bytes ||
                                (m_target->behavior->dead_letter_exchange && m_target->behavior->message_ttl);
-    if (auto const objection = m_browsing.objection();
-        objection &&
-        (m_order.copy || is_selective() || (may_give_back && !m_order.compared && m_browsing.is_marked()))) {
-        m_report.differences.push_back(*objection);
-    } else if (m_order.copy && !is_selective() && !m_source.behavior && m_browsing.counts_returns()) {
+    bool const gives_back = m_order.copy || is_selective();
+    bool const is_near_limit = may_give_back && !m_order.compared && m_browsing.is_marked();
+    std::ranges::copy_if(m_browsing.objections(), std::back_inserter(m_report.differences),
+                         [&](auto const& one) { return gives_back || (is_near_limit && one.key == Browsing::k_key); });
+    if (m_order.copy && !is_selective() && !m_source.behavior && m_browsing.cost()) {
         m_report.differences.push_back(
             {.object = m_source.object(),
              .key = Browsing::k_key,
              .text = "a copy may count as a failed delivery, and its delivery limit is not known",
              .vhost = m_source.vhost});
-    }
-    if (auto const delay = m_browsing.delay(); delay && (m_order.copy || is_selective())) {
-        m_report.differences.push_back(*delay);
     }
     auto const clients = m_source.behavior && release::has(m_source.version, release::Feature::native_amqp10)
                              ? amqp10_connections(m_here).lower_bound()

@@ -35,13 +35,9 @@ Scan::Scan(session::Session& session, ScanOptions options)
     if (!m_options.gives_back() || m_facts.ready == 0) {
         return;
     }
-    if (auto const objection = m_browsing.objection()) {
-        m_differences.push_back(*objection);
-    } else if (auto const cost = m_browsing.cost()) {
-        m_differences.push_back(*cost);
-    }
-    if (auto const delay = m_browsing.delay()) {
-        m_differences.push_back(*delay);
+    m_differences = m_browsing.objections();
+    if (auto const cost = m_browsing.cost()) {
+        m_differences.insert(m_differences.begin(), *cost);
     }
 }
 

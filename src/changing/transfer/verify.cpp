@@ -24,14 +24,14 @@ std::string why_not_verified(QueueFacts const& facts, Browsing const& browsing, 
     if (facts.is_stream()) {
         return "it is a stream";
     }
-    if (auto const delay = browsing.delay()) {
-        return delay->text;
+    bool const spares_limit = verification.spares_deliveries && browsing.counts_returns();
+    for (auto const& one : browsing.objections()) {
+        if (spares_limit || one.key != Browsing::k_key) {
+            return one.text;
+        }
     }
-    if (!verification.spares_deliveries || !browsing.counts_returns()) {
+    if (!spares_limit) {
         return "";
-    }
-    if (auto const objection = browsing.objection()) {
-        return objection->text;
     }
     if (!facts.behavior) {
         return "reading may count as a failed delivery, and its delivery limit is not known";
