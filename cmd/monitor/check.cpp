@@ -16,6 +16,7 @@
 #include "health/unreached.hpp"
 #include "queues/choice.hpp"
 #include "queues/counts.hpp"
+#include "queues/view.hpp"
 
 #include <fmt/format.h>
 
@@ -84,9 +85,11 @@ void count_named(Context& context, CheckOptions const& options, health::Snapshot
     constexpr auto k_counting_time = std::chrono::seconds(6);
     if (snapshot.queues && snapshot.queues->size() <= queues::k_most_counted &&
         context.clock.now() + k_counting_time < deadline_of(context, options)) {
-        std::vector<health::Queue*> named;
-        std::ranges::transform(*snapshot.queues, std::back_inserter(named), [](auto& one) { return &one; });
-        queues::refresh_counts(context, std::move(named), queues::Counted::all);
+        auto view = queues::view_of(health::Snapshot(snapshot), {});
+        std::vector<queues::Listed*> named;
+        std::ranges::transform(view.queues, std::back_inserter(named), [](auto& one) { return &one; });
+        queues::refresh_counts(context, named, queues::Counted::all);
+        std::ranges::transform(view.queues, snapshot.queues->begin(), &queues::Listed::queue);
     }
 }
 

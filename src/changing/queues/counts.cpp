@@ -93,9 +93,14 @@ void set_lengths(health::Queue& queue, topology::QueueCount const& count)
     }
 }
 
-void refresh_counts(session::Session& session, std::vector<health::Queue*> queues, Counted counted)
+void refresh_counts(session::Session& session, std::vector<Listed*> const& listed, Counted counted)
 {
-    std::erase_if(queues, [](health::Queue const* one) { return one->type == "stream"; });
+    std::vector<health::Queue*> queues;
+    for (auto* const one : listed) {
+        if (one->queue.type != "stream" && !one->has("QUEUE-DOWN")) {
+            queues.push_back(&one->queue);
+        }
+    }
     std::vector<health::Queue> copies;
     std::ranges::transform(queues, std::back_inserter(copies), [](auto const* one) { return *one; });
     auto const since = session.clock.now();
@@ -118,17 +123,6 @@ void refresh_counts(session::Session& session, std::vector<health::Queue*> queue
     if (!doubtful.empty()) {
         count_after_tick(session, doubtful, since);
     }
-}
-
-void refresh_counts(session::Session& session, std::vector<Listed*> const& queues, Counted counted)
-{
-    std::vector<health::Queue*> running;
-    for (auto* const one : queues) {
-        if (!one->has("QUEUE-DOWN")) {
-            running.push_back(&one->queue);
-        }
-    }
-    refresh_counts(session, std::move(running), counted);
 }
 
 } // namespace rmqha::queues

@@ -29,8 +29,7 @@ std::vector<topology::QueueCount> count_now(session::Session& session, std::vect
 /// Replaces the queue's lengths by those that were counted. Pure.
 void set_lengths(health::Queue& queue, topology::QueueCount const& count);
 
-/// Both, for those of the queues that can be counted.
-void refresh_counts(session::Session& session, std::vector<health::Queue*> queues, Counted counted);
-void refresh_counts(session::Session& session, std::vector<Listed*> const& queues, Counted counted);
+/// Both, for those of the queues that can be counted: no stream, and none that is down.
+void refresh_counts(session::Session& session, std::vector<Listed*> const& listed, Counted counted);
 
 } // namespace rmqha::queues
