@@ -40,8 +40,7 @@ LeakingExchanges leaking_exchanges(std::string const& vhost, Evidence const& evi
         if (evidence.thresholds.of(vhost, name).may_drop == true) {
             allowed = true;
         } else {
-            (exchange.routed.rate == 0 ? leaking.dead_ends : leaking.others)
-                .push_back(name.empty() ? "the default exchange" : fmt::format(R"(exchange "{}")", name));
+            (exchange.routed.rate == 0 ? leaking.dead_ends : leaking.others).push_back(name);
         }
     }
     leaking.all_allowed = allowed && leaking.dead_ends.empty() && leaking.others.empty();
@@ -79,6 +78,9 @@ std::optional<Problem> unroutable(Channel const& channel, Evidence const& eviden
     }
     constexpr std::size_t k_most_exchanges = 3;
     exchanges.resize(std::min(exchanges.size(), k_most_exchanges));
+    for (auto& name : exchanges) {
+        name = name.empty() ? "the default exchange" : fmt::format(R"(exchange "{}")", name);
+    }
 
     auto const known = evidence.facts.connections.find(channel.connection);
     auto const connection =
@@ -121,7 +123,7 @@ bool may_send_replies(Channel const& channel, Evidence const& evidence)
         return other.second.connection == channel.connection &&
                (other.second.traffic.delivered + other.second.traffic.auto_acknowledged).recent > 0;
     };
-    auto const is_default = [](std::string const& name) { return name == "the default exchange"; };
+    auto const is_default = [](std::string const& name) { return name.empty(); };
     return std::ranges::all_of(leaking.dead_ends, is_default) && std::ranges::all_of(leaking.others, is_default) &&
            std::ranges::any_of(evidence.facts.channels, serves);
 }
