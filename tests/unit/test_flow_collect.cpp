@@ -175,6 +175,12 @@ TEST_CASE("after a rolling restart, a link must run again unless it was down bef
     CHECK(maintenance::lost_link(running, {}));
     CHECK_FALSE(maintenance::lost_link(running, {.lists_stopped_shovels = true}));
     CHECK(maintenance::lost_link(running, {.lists_stopped_shovels = true, .problem = "timed out"}));
+    auto const is_missed = [&](maintenance::LinkOwner owner) {
+        return maintenance::lost_link({{shovel, {.running = 1, .owner = owner}}}, {.lists_stopped_shovels = true})
+            .has_value();
+    };
+    CHECK(is_missed(maintenance::LinkOwner::static_shovel));
+    CHECK_FALSE(is_missed(maintenance::LinkOwner::upstream));
 }
 
 TEST_CASE("connections are chosen by address or name, and must meet every condition")

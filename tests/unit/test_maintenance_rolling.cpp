@@ -253,3 +253,25 @@ TEST_CASE("the journal knows an unfinished restart, and the nodes that it had st
     journal.write({.node = {}, .to = "finished", .state = "closed"}, start + 2h);
     CHECK_FALSE(unfinished(journal, start + 2h));
 }
+
+TEST_CASE("the journal keeps whose links ran, also as older files have it", "[maintenance]")
+{
+    test::TemporaryFolder const folder;
+    base::History const history(folder.path() / "events.ndjson");
+    procedure::Journal const journal(history, "prod", "rolling-restart");
+    begin_restart(journal, Wall{}, {{"any label", {.running = 2, .down = 1, .owner = LinkOwner::static_shovel}}});
+    std::map<std::string, LinkOwner> owners{{R"(shovel "s")", LinkOwner::static_shovel},
+                                            {R"(shovel "s" in vhost "/")", LinkOwner::dynamic_shovel},
+                                            {R"(federation upstream "u" in vhost "/")", LinkOwner::upstream}};
+    for (auto const& [label, owner] : owners) {
+        journal.write({.node = {}, .to = "links", .reason = label, .state = "2/1"}, Wall{});
+    }
+    owners["any label"] = LinkOwner::static_shovel;
+    journal.write({.node = k_r1, .to = "restart", .state = "begun"}, Wall{});
+    auto const links = unfinished(journal, Wall{}).value().links;
+    for (auto const& [label, owner] : owners) {
+        CHECK(links.at(label).owner == owner);
+        CHECK(links.at(label).running == 2);
+        CHECK(links.at(label).down == 1);
+    }
+}

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <sstream>
 #include <utility>
 
 namespace rmqha::maintenance {
@@ -34,7 +35,7 @@ constexpr int k_looks_until_gone = 5; ///< at a process that is not there: syste
 constexpr auto* k_begun = "begun";
 constexpr auto* k_finished = "finished";
 constexpr auto* k_serves = "serves"; ///< a node that was stopped is back
-constexpr auto* k_links = "links";   ///< of one shovel or upstream at the beginning; its state is "RUNNING/DOWN"
+constexpr auto* k_links = "links";   ///< of one shovel or upstream at the beginning; its state is "RUNNING/DOWN/OWNER"
 
 class Rolling final : public procedure::Work {
 public:
@@ -441,6 +442,21 @@ private:
     std::map<std::string, runner::CrashWatch> m_watches;
 };
 
+LinkCount link_count_in(procedure::Journal::Line const& line)
+{
+    LinkCount count;
+    char slash = 0;
+    int owner = 0;
+    if (std::istringstream(line.state) >> count.running >> slash >> count.down >> slash >> owner) {
+        count.owner = static_cast<LinkOwner>(owner);
+    } else if (!line.reason.starts_with("shovel ")) { // older files have the owner only in its label
+        count.owner = LinkOwner::upstream;
+    } else if (line.reason.find(" in vhost ") == std::string::npos) {
+        count.owner = LinkOwner::static_shovel;
+    }
+    return count;
+}
+
 } // namespace
 
 RollingOutcome restart_in_turn(RollingWanted const& wanted, Unfinished const& before, RollingWorld rolling_world)
@@ -462,9 +478,11 @@ void begin_restart(procedure::Journal const& journal, Wall now, LinkCounts const
 {
     journal.write({.node = {}, .to = k_begun, .state = "begun"}, now);
     for (auto const& [owner, count] : links) {
-        journal.write(
-            {.node = {}, .to = k_links, .reason = owner, .state = fmt::format("{}/{}", count.running, count.down)},
-            now);
+        journal.write({.node = {},
+                       .to = k_links,
+                       .reason = owner,
+                       .state = fmt::format("{}/{}/{}", count.running, count.down, static_cast<int>(count.owner))},
+                      now);
     }
 }
 
@@ -480,11 +498,7 @@ std::optional<Unfinished> unfinished(procedure::Journal const& journal, Wall now
         } else if (line.to == k_finished) {
             last.reset();
         } else if (last && line.to == k_links) {
-            auto const count = [](std::string_view text) {
-                return static_cast<std::uint64_t>(base::parse_integer(text, 0, INT64_MAX).value_or(0));
-            };
-            auto const slash = line.state.find('/');
-            last->links[line.reason] = {count(line.state.substr(0, slash)), count(line.state.substr(slash + 1))};
+            last->links[line.reason] = link_count_in(line);
         } else if (last && line.to == k_serves) {
             last->stopped.erase(line.node);
         } else if (last && (line.state == "begun" || line.to == "stopped")) { // the latter in older files

@@ -19,6 +19,9 @@ LinkStatus ask_for_links(session::Session& session)
     LinkStatus status{.lists_stopped_shovels = report->facts.has_shovel_definitions};
     for (auto const& link : report->facts.links) {
         auto& count = status.counts[owner_label(link)];
+        count.owner = link.kind != flow::Link::Kind::shovel ? LinkOwner::upstream
+                      : link.vhost.empty()                  ? LinkOwner::static_shovel
+                                                            : LinkOwner::dynamic_shovel;
         bool const runs = link.state == flow::Link::State::running || link.state == flow::Link::State::blocked;
         ++(runs ? count.running : count.down);
     }
@@ -51,8 +54,8 @@ std::optional<procedure::Stuck> lost_link(LinkCounts const& before, LinkStatus c
         if (!now.problem.empty()) {
             return stuck(owner, "cannot check whether it runs again: " + now.problem);
         }
-        bool const is_static = owner.find(" in vhost ") == std::string::npos;
-        if (owner.starts_with("shovel ") && (is_static || !now.lists_stopped_shovels)) {
+        if (count.owner == LinkOwner::static_shovel ||
+            (count.owner == LinkOwner::dynamic_shovel && !now.lists_stopped_shovels)) {
             return stuck(owner, "it ran before the restart, and is not listed now");
         }
     }

@@ -13,9 +13,17 @@ class Session;
 
 namespace rmqha::maintenance {
 
+/// Journals have these numbers.
+enum class LinkOwner {
+    dynamic_shovel,
+    static_shovel, ///< of a configuration file, so it has no definition that shows whether it was deleted
+    upstream,
+};
+
 struct LinkCount {
     std::uint64_t running = 0;
     std::uint64_t down = 0; ///< or missing
+    LinkOwner owner = LinkOwner::dynamic_shovel;
 };
 
 /// By flow::owner_label(): a shovel has one link, a federation upstream any number.
