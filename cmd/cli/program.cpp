@@ -134,9 +134,7 @@ base::Error failure()
 /// Who named no node and has none here did not mean this host.
 base::Error with_way_to_nodes(base::Error const& error, Context& context)
 {
-    std::string_view const what = error.what();
-    bool const unreached = error.code() == ExitCode::unavailable && what.starts_with("cannot ") &&
-                           what.find("localhost:") != std::string_view::npos;
+    bool const unreached = error.code() == ExitCode::unavailable && error.unreached().starts_with("localhost:");
     if (!unreached || context.settings().nodes_given) {
         return error;
     }
@@ -146,19 +144,22 @@ base::Error with_way_to_nodes(base::Error const& error, Context& context)
 }
 
 /// In the bench commands -y is --consumers, as in PerfTest. Typed for --yes, it has no value or takes the next option.
-base::Error with_hint_for_yes(base::Error const& error)
+base::Error with_hint_for_yes(base::Error const& error, CLI::App& root, std::span<char*> words)
 {
-    std::string_view const what = error.what();
-    if (what != "--consumers: missing value" && !what.starts_with("--consumers: \"-")) {
+    auto const chain = chosen_commands(root);
+    auto const yes = std::ranges::find(words, std::string_view("-y"));
+    if (error.code() != ExitCode::usage || chain.empty() || chain.front()->get_name() != "bench" ||
+        chain.back()->get_option_no_throw("--consumers") == nullptr || yes == words.end() ||
+        (std::next(yes) != words.end() && !std::string_view(*std::next(yes)).starts_with('-'))) {
         return error;
     }
     return {error.code(), error.what(), "Here -y is short for --consumers. To skip the confirmation, use --yes."};
 }
 
-/// Reports the exception in flight, on stderr unless the command has a way of its own. Returns the exit status.
-ExitStatus explain(output::Console& console, Failed const& own_way, Context* context = nullptr)
+/// Reports the error, on stderr unless the command has a way of its own. Returns the exit status.
+ExitStatus explain(output::Console& console, base::Error const& error, Failed const& own_way,
+                   Context* context = nullptr)
 {
-    auto const error = context != nullptr ? with_way_to_nodes(failure(), *context) : with_hint_for_yes(failure());
     if (own_way) {
         return own_way(console, error);
     }
@@ -207,13 +208,13 @@ ExitStatus act(output::Console& console, Context& context, Behaviour const& comm
         status = run_action(context, command);
     } catch (...) {
         // What was answered so far stays an answer.
-        status = explain(console, command.failed, &context);
+        status = explain(console, with_way_to_nodes(failure(), context), command.failed, &context);
     }
     try {
         console.flush();
         console.print_footnote();
     } catch (...) {
-        return explain(console, command.failed);
+        return explain(console, failure(), command.failed);
     }
     return status;
 }
@@ -293,7 +294,8 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
         return act(*console, *context, command);
     } catch (...) {
         output::Console plain(options.console, environment.streams);
-        return explain(plain, chosen(root, behaviours).failed);
+        return explain(plain, with_hint_for_yes(failure(), root, {argv, static_cast<std::size_t>(argc)}),
+                       chosen(root, behaviours).failed);
     }
 }
 

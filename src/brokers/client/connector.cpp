@@ -323,9 +323,10 @@ base::Error error_of_failures(std::vector<Attempt> const& failed)
     auto const refusal = std::ranges::find_if(failed, is_refusal);
     auto const& decisive = *(refusal != failed.end() ? refusal : failed.begin())->failure;
     if (failed.size() == 1 || std::ranges::all_of(failed, is_refusal)) {
-        return {decisive.code(),
-                fmt::format("cannot connect to {}: {}", config::label(failed.front().node), decisive.what()),
-                decisive.hint()};
+        return base::Error(decisive.code(),
+                           fmt::format("cannot connect to {}: {}", config::label(failed.front().node), decisive.what()),
+                           decisive.hint())
+            .at_unreached(config::label(failed.front().node));
     }
     std::string list;
     for (auto const& one : failed) {
@@ -333,8 +334,9 @@ base::Error error_of_failures(std::vector<Attempt> const& failed)
     }
     bool const alike =
         std::ranges::all_of(failed, [&](auto const& one) { return one.failure->code() == decisive.code(); });
-    return {alike || refusal != failed.end() ? decisive.code() : base::ExitCode::unavailable,
-            fmt::format("cannot reach any of {} nodes: {}", failed.size(), list), decisive.hint()};
+    return base::Error(alike || refusal != failed.end() ? decisive.code() : base::ExitCode::unavailable,
+                       fmt::format("cannot reach any of {} nodes: {}", failed.size(), list), decisive.hint())
+        .at_unreached(config::label(failed.front().node));
 }
 
 } // namespace rmqha::client

@@ -152,7 +152,8 @@ config::Node const& Client::choose(base::TimePoint deadline)
     }
     throw base::Error(in_time ? base::ExitCode::unavailable : base::ExitCode::timeout, what,
                       "Check the addresses given with --node (management=PORT, or HOST:PORT/PATH), and that the "
-                      "rabbitmq_management plugin is enabled on the nodes.");
+                      "rabbitmq_management plugin is enabled on the nodes.")
+        .at_unreached(config::label(m_nodes.front()));
 }
 
 template <typename Make>

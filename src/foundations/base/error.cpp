@@ -7,4 +7,10 @@ Error::Error(ExitCode code, std::string const& message, std::string hint)
 {
 }
 
+Error Error::at_unreached(std::string address) &&
+{
+    m_unreached = std::move(address);
+    return std::move(*this);
+}
+
 } // namespace rmqha::base

@@ -36,9 +36,15 @@ public:
     ExitCode code() const noexcept { return m_code; }
     std::string const& hint() const noexcept { return m_hint; }
 
+    /// The same error, marked as "no node was reached". `address`: of the first that was tried, as HOST:PORT.
+    Error at_unreached(std::string address) &&;
+    /// Empty for any other error.
+    std::string const& unreached() const noexcept { return m_unreached; }
+
 private:
     ExitCode m_code;
     std::string m_hint;
+    std::string m_unreached;
 };
 
 /// Thrown when a stop was requested. Deliberately not an Error, so that `catch (Error const&)` cannot swallow Ctrl-C.

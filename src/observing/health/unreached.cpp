@@ -65,9 +65,11 @@ std::optional<base::Error> why_not_reached(Snapshot const& snapshot)
                                           : base::ExitCode::unavailable;
     auto const whom = snapshot.nodes.size() == 1 ? "the node" : fmt::format("any of {} nodes", snapshot.nodes.size());
     return base::Error(code, fmt::format("cannot reach {}: {}", whom, why),
-                       hint.empty() ? "Check the addresses in --node or the context. If all nodes are down, start them: "
-                                      "rmqha failover recover --cluster"
-                                    : hint);
+                       hint.empty()
+                           ? "Check the addresses in --node or the context. If all nodes are down, start them: "
+                             "rmqha failover recover --cluster"
+                           : hint)
+        .at_unreached(snapshot.nodes.empty() ? "" : snapshot.nodes.front().address);
 }
 
 void fail_unless_reached(Snapshot const& snapshot)
