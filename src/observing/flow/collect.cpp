@@ -6,14 +6,13 @@
 #include "flow/balance.hpp"
 #include "flow/departures.hpp"
 #include "flow/gaps.hpp"
+#include "flow/link_collector.hpp"
 #include "flow/logins.hpp"
-#include "flow/missing_links.hpp"
 #include "flow/phrases.hpp"
 #include "flow/selection.hpp"
 #include "flow/suspects.hpp"
 #include "flow/unconsumed.hpp"
 #include "flow/usage_limits.hpp"
-#include "management/batches.hpp"
 #include "management/request.hpp"
 #include "release/features.hpp"
 
@@ -26,7 +25,6 @@ namespace rmqha::flow {
 namespace {
 
 using codes::Fact;
-using ProblemKind = management::Problem::Kind;
 
 constexpr std::uint64_t k_most_listed_channels = 5'000; ///< more take the broker too long to list with samples
 constexpr std::uint64_t k_few_channels = 1'000;
@@ -60,7 +58,7 @@ public:
         auto queues = queues_to_examine(
             {m_cluster, before, m_thresholds, m_request, new_drops(before, m_facts) > 0, ask_for_suspects()},
             m_behaviors);
-        ask_for_links();
+        m_links.ask_for_links();
         ask_for_logins();
         ask_for_usage_limits();
         if (m_totals == nullptr || !m_totals->has_rates) {
@@ -71,13 +69,13 @@ public:
             ask_for_publishers();
             ask_for_disk_use();
         }
-        send();
+        m_rounds.send();
         ask_for_channels();
         ask_for_exchanges();
         ask_for_logs();
-        ask_for_shovel_plugin();
-        send();
-        complete_links();
+        m_links.ask_for_shovel_plugin();
+        m_rounds.send();
+        m_links.complete(m_ask);
         Routes routes(m_cluster, m_request, m_ask);
         examine_backlogs({m_cluster, m_thresholds, m_request, m_behaviors, routes, m_ask}, m_facts);
         examine_departures(m_facts.queues, routes, m_ask);
@@ -86,56 +84,16 @@ public:
 
         Report report{.history = advanced(before, m_facts)};
         ask_for_connections(diagnose({m_facts, report.history, m_thresholds}));
-        send();
+        m_rounds.send();
         report.problems = diagnose({m_facts, report.history, m_thresholds});
         report.notes = notes_of({m_facts, report.history, m_thresholds}, report.problems);
-        add_open_questions({m_facts, report.history, m_thresholds}, m_cluster, m_request, m_gaps);
+        report.gaps = m_rounds.gaps();
+        add_open_questions({m_facts, report.history, m_thresholds}, m_cluster, m_request, report.gaps);
         report.facts = std::move(m_facts);
-        report.gaps = std::move(m_gaps);
         return report;
     }
 
 private:
-    using Take = std::function<void(http::Result const&)>;
-
-    void request(std::string path, Take take)
-    {
-        m_paths.push_back(std::move(path));
-        m_takers.push_back(std::move(take));
-    }
-
-    void send()
-    {
-        constexpr std::size_t k_at_once = 50;
-        management::ask_in_batches(m_paths, k_at_once, m_ask,
-                                   [this](std::size_t i, http::Result const& result) { m_takers[i](result); });
-        m_paths.clear();
-        m_takers.clear();
-    }
-
-    /// The value; null after noting why `what` is not known. `plugin` is named where the broker lacks the path.
-    template <typename Value>
-    Value const* value(Answer<Value> const& answer, Fact fact, std::string const& what, std::string const& plugin = {})
-    {
-        if (auto const* const problem = problem_of(answer)) {
-            bool const absent = problem->kind == ProblemKind::not_supported;
-            bool const lasting = absent || problem->kind == ProblemKind::permission;
-            if (m_unknown.insert(what).second) {
-                m_gaps.push_back({lasting ? Gap::Kind::unsupported : Gap::Kind::failed, fact,
-                                  fmt::format("{} not known: {}", what, problem->reason),
-                                  absent && !plugin.empty() ? "rabbitmq-plugins enable " + plugin : ""});
-            }
-        }
-        return value_of(answer);
-    }
-
-    /// What was deleted or closed a moment ago is no gap.
-    template <typename Value>
-    static bool is_gone(Answer<Value> const& answer)
-    {
-        return problem_of(answer) != nullptr && problem_of(answer)->kind == ProblemKind::not_supported;
-    }
-
     std::set<QueueKey> ask_for_suspects()
     {
         constexpr std::size_t k_most_suspects = 30;
@@ -144,11 +102,11 @@ private:
             return {};
         }
         auto const answer = read_queue_counters(m_ask({k_queue_counters_path}).front());
-        auto const* const counters = value(answer, Fact::balances, "counters of queues");
+        auto const* const counters = m_rounds.value(answer, Fact::balances, "counters of queues");
         auto suspects =
             counters != nullptr ? suspects_among(*counters, m_cluster, m_behaviors) : std::vector<QueueKey>{};
         if (suspects.size() > k_most_suspects) {
-            m_gaps.push_back({Gap::Kind::undecided, Fact::balances,
+            m_rounds.add_gap({Gap::Kind::undecided, Fact::balances,
                               fmt::format("{} of {} queues whose counters do not add up were examined", k_most_suspects,
                                           base::format_count(suspects.size()))});
             suspects.resize(k_most_suspects);
@@ -166,13 +124,14 @@ private:
             !release::is_known_to_have(m_cluster.version, release::Feature::private_user_limits)) {
             paths.push_back(k_user_limits_path);
         } else { // the broker would log the request, and count it as a failed login
-            m_gaps.push_back({Gap::Kind::unsupported, Fact::user_limits,
+            m_rounds.add_gap({Gap::Kind::unsupported, Fact::user_limits,
                               "limits of users not known: this release lists them only for administrators"});
         }
         for (auto const* const path : paths) {
-            request(path, [this](auto const& result) {
+            m_rounds.request(path, [this](auto const& result) {
                 auto const answer = read_usage_limits(result);
-                if (auto const* const limits = is_gone(answer) ? nullptr : value(answer, Fact::limits, "limits")) {
+                if (auto const* const limits =
+                        is_gone(answer) ? nullptr : m_rounds.value(answer, Fact::limits, "limits")) {
                     m_facts.usage_limits.insert(m_facts.usage_limits.end(), limits->begin(), limits->end());
                 }
             });
@@ -182,7 +141,7 @@ private:
     void examine_clients()
     {
         if (auto const problem = add_usage(m_facts.usage_limits, m_cluster, m_ask)) {
-            value(Answer<bool>(*problem), Fact::limits, "usage of limits");
+            m_rounds.value(Answer<bool>(*problem), Fact::limits, "usage of limits");
         }
         if (!m_request.remembers && !m_request.focus) {
             m_facts.are_logins_failing = examine_logins(m_cluster, m_request, m_ask);
@@ -192,71 +151,20 @@ private:
     void ask_for_logins()
     {
         for (auto const& node : m_request.remembers && !m_request.focus ? m_cluster.running : std::set<std::string>{}) {
-            request(k_logins_path + base::percent_encoded(node), [this, node](auto const& result) {
+            m_rounds.request(k_logins_path + base::percent_encoded(node), [this, node](auto const& result) {
                 auto const answer = read_failed_logins(result);
-                if (auto const* const failed = value(answer, Fact::logins, "failed logins")) {
+                if (auto const* const failed = m_rounds.value(answer, Fact::logins, "failed logins")) {
                     m_facts.failed_logins[node] = *failed;
                 }
             });
         }
     }
 
-    /// Without its management plugin, shovels run unseen by a user who may not read their definitions.
-    void ask_for_shovel_plugin()
-    {
-        if (m_may_hide_shovels) {
-            request(k_plugins_path, [this](auto const& result) {
-                if (has_shovel_plugin(result)) {
-                    m_gaps.push_back({Gap::Kind::unsupported, Fact::links,
-                                      "shovels not known: their plugin runs without its management plugin",
-                                      "rabbitmq-plugins enable rabbitmq_shovel_management"});
-                }
-            });
-        }
-    }
-
-    void ask_for_links()
-    {
-        request(k_shovel_parameters_path, [this](auto const& result) {
-            auto const answer = read_shovel_parameters(result, m_cluster.addresses);
-            m_defined_shovels = value_of(answer) != nullptr ? *value_of(answer) : std::vector<Link>{};
-            m_facts.has_shovel_definitions = value_of(answer) != nullptr;
-        });
-        request(k_shovels_path, [this](auto const& result) {
-            auto const answer = read_shovels(result, m_cluster.addresses);
-            if (is_gone(answer) && m_defined_shovels.empty()) {
-                m_may_hide_shovels = !m_facts.has_shovel_definitions;
-                return; // most clusters have neither shovels nor their plugin
-            }
-            if (auto const* const running = value(answer, Fact::links, "shovels", "rabbitmq_shovel_management")) {
-                if (!m_facts.has_shovel_definitions) {
-                    m_gaps.push_back({Gap::Kind::unsupported, Fact::links,
-                                      "shovels that have no status, or are hidden from this user",
-                                      "give it the tag policymaker, and permissions in their vhosts"});
-                }
-                auto shovels = *running;
-                add_defined_shovels(shovels, m_defined_shovels);
-                m_facts.links.insert(m_facts.links.end(), shovels.begin(), shovels.end());
-            }
-        });
-        if (m_behaviors.federated_vhosts().empty()) {
-            return;
-        }
-        request(k_federation_links_path, [this](auto const& result) {
-            auto const answer = read_federation_links(result);
-            if (auto const* const links =
-                    value(answer, Fact::links, "federation links", "rabbitmq_federation_management")) {
-                m_facts.links.insert(m_facts.links.end(), links->begin(), links->end());
-                m_knows_federation = true;
-            }
-        });
-    }
-
     /// The list of queues alone shows which are full.
     void go_without_statistics(std::vector<Queue> const& queues)
     {
         auto const* const problem = problem_of(m_cluster.totals);
-        m_gaps.push_back(
+        m_rounds.add_gap(
             {Gap::Kind::unsupported, Fact::statistics,
              "message rates not known: " + (problem != nullptr ? problem->reason : "management.rates_mode is none"),
              "stuck consumers and lost messages show only with management statistics and rates_mode = basic"});
@@ -280,18 +188,19 @@ private:
             ++asked;
             m_order.push_back(queue.key);
             auto path = queue_details_path(queue);
-            request(std::move(path), [this, listed = std::move(queue)](auto const& result) {
+            m_rounds.request(std::move(path), [this, listed = std::move(queue)](auto const& result) {
                 auto const answer = read_queue_details(result, listed);
                 if (is_gone(answer)) {
                     m_facts.unexamined.erase(listed.key);
-                } else if (auto const* const examined = value(answer, Fact::queue_details, "statistics of queues")) {
+                } else if (auto const* const examined =
+                               m_rounds.value(answer, Fact::queue_details, "statistics of queues")) {
                     m_facts.unexamined.erase(listed.key);
                     m_facts.queues[listed.key] = *examined;
                 }
             });
         }
         if (queues.size() > asked) {
-            m_gaps.push_back({Gap::Kind::undecided, Fact::queue_details,
+            m_rounds.add_gap({Gap::Kind::undecided, Fact::queue_details,
                               fmt::format("{} of {} queues with messages were examined in this run",
                                           base::format_count(asked), base::format_count(queues.size()))});
         }
@@ -313,9 +222,10 @@ private:
     {
         auto const is_stream = [](auto const* queue) { return queue->type == "stream"; };
         if ((m_request.remembers || m_request.focus) && std::ranges::any_of(m_cluster.queues, is_stream)) {
-            request(k_stream_consumers_path, [this](auto const& result) {
+            m_rounds.request(k_stream_consumers_path, [this](auto const& result) {
                 auto const answer = read_stream_consumers(result);
-                if (auto const* const consumers = value(answer, Fact::stream_consumers, "consumers of streams")) {
+                if (auto const* const consumers =
+                        m_rounds.value(answer, Fact::stream_consumers, "consumers of streams")) {
                     m_facts.stream_consumers = *consumers;
                 }
             });
@@ -325,7 +235,7 @@ private:
     void ask_for_publishers()
     {
         if (m_cluster.has_alarm) {
-            request(k_connections_path, [this](auto const& result) {
+            m_rounds.request(k_connections_path, [this](auto const& result) {
                 if (auto const answer = read_connections(result); value_of(answer) != nullptr) {
                     m_facts.blocked = *value_of(answer);
                     std::erase_if(m_facts.blocked, [](Connection const& one) { return one.state != "blocked"; });
@@ -338,29 +248,30 @@ private:
         // The broker collects the samples of all channels, also when it is asked for those of one vhost.
         bool const is_needed = m_totals->unroutable > m_request.unroutable_max;
         if (!is_needed && m_totals->channels > k_few_channels) {
-            m_gaps.push_back({Gap::Kind::unsupported, Fact::publishers,
+            m_rounds.add_gap({Gap::Kind::unsupported, Fact::publishers,
                               "publishers not listed: the cluster has too many channels, and no unroutable messages",
                               "rmqha client list"});
             return;
         }
         if (m_totals->channels > k_most_listed_channels) {
-            m_gaps.push_back({Gap::Kind::unsupported, Fact::publishers,
+            m_rounds.add_gap({Gap::Kind::unsupported, Fact::publishers,
                               "publishers not known: too many channels to list",
                               "use --unroutable-max to check the rate of the whole cluster"});
             return;
         }
-        request(channels_path({.vhost = m_request.focus && !m_order.empty() ? std::optional(m_order.front().first)
-                                                                            : std::nullopt}),
-                [this](auto const& result) {
-                    auto const answer = read_channels(result);
-                    auto const* const channels = value(answer, Fact::publishers, "publishers");
-                    for (auto const& channel : channels != nullptr ? *channels : std::vector<Channel>{}) {
-                        if (channel.traffic.published.rate > 0 || channel.traffic.unroutable.rate > 0 ||
-                            channel.uncommitted > 0) {
-                            m_facts.channels[channel.name] = channel;
-                        }
+        m_rounds.request(
+            channels_path(
+                {.vhost = m_request.focus && !m_order.empty() ? std::optional(m_order.front().first) : std::nullopt}),
+            [this](auto const& result) {
+                auto const answer = read_channels(result);
+                auto const* const channels = m_rounds.value(answer, Fact::publishers, "publishers");
+                for (auto const& channel : channels != nullptr ? *channels : std::vector<Channel>{}) {
+                    if (channel.traffic.published.rate > 0 || channel.traffic.unroutable.rate > 0 ||
+                        channel.uncommitted > 0) {
+                        m_facts.channels[channel.name] = channel;
                     }
-                });
+                }
+            });
     }
 
     void ask_for_disk_use()
@@ -368,13 +279,13 @@ private:
         if (m_cluster.short_of_disk.empty()) {
             return;
         }
-        request(k_disk_use_path, [this](auto const& result) {
+        m_rounds.request(k_disk_use_path, [this](auto const& result) {
             std::map<QueueKey, std::string> nodes;
             for (auto const* const queue : m_cluster.queues) {
                 nodes[{queue->vhost, queue->name}] = node_short_of_disk(*queue, m_cluster);
             }
             auto const answer = read_disk_use(result);
-            auto const* const uses = value(answer, Fact::disk_use, "sizes of queues");
+            auto const* const uses = m_rounds.value(answer, Fact::disk_use, "sizes of queues");
             for (auto use : uses != nullptr ? *uses : std::vector<DiskUse>{}) {
                 use.node = nodes[use.queue];
                 if (!use.node.empty() && use.messages > 0) {
@@ -392,9 +303,9 @@ private:
         for (auto& use : m_facts.disk_use) {
             auto const queue = m_facts.queues.find(use.queue);
             if (use.type == "quorum" && queue != m_facts.queues.end() && queue->second.unacknowledged > 0) {
-                request(log_status_path(use.queue), [this, &use](auto const& result) {
+                m_rounds.request(log_status_path(use.queue), [this, &use](auto const& result) {
                     auto const answer = read_log_entries(result);
-                    if (auto const* const entries = value(answer, Fact::disk_use, "logs of quorum queues")) {
+                    if (auto const* const entries = m_rounds.value(answer, Fact::disk_use, "logs of quorum queues")) {
                         use.log_entries = *entries;
                     }
                 });
@@ -417,7 +328,8 @@ private:
                 if (asked.size() == k_most_examined_channels) {
                     m_facts.unexamined.insert(key);
                 } else if (asked.insert(consumer.channel).second) {
-                    request(channel_path(consumer.channel), [this](auto const& result) { take_channel(result); });
+                    m_rounds.request(channel_path(consumer.channel),
+                                     [this](auto const& result) { take_channel(result); });
                 }
             }
         }
@@ -427,14 +339,14 @@ private:
     {
         auto const answer = read_channel(result);
         if (auto const* const channel =
-                is_gone(answer) ? nullptr : value(answer, Fact::progress, "channels of consumers")) {
+                is_gone(answer) ? nullptr : m_rounds.value(answer, Fact::progress, "channels of consumers")) {
             m_facts.channels[channel->name] = *channel;
         }
     }
 
     void ask_for_exchanges()
     {
-        auto vhosts = m_knows_federation ? m_behaviors.federated_vhosts() : std::set<std::string>{};
+        auto vhosts = m_links.knows_federation() ? m_behaviors.federated_vhosts() : std::set<std::string>{};
         for (auto const& [name, channel] : m_facts.channels) {
             if (channel.traffic.unroutable.rate > 0 ||
                 channel.traffic.unroutable.recent + channel.traffic.returned.recent > 0) {
@@ -445,22 +357,12 @@ private:
             vhosts.insert(key.first);
         }
         for (auto const& vhost : vhosts) {
-            request(exchanges_path(vhost), [this](auto const& result) {
+            m_rounds.request(exchanges_path(vhost), [this](auto const& result) {
                 auto const answer = read_exchanges(result);
-                if (auto const* const exchanges = value(answer, Fact::links, "exchanges")) {
+                if (auto const* const exchanges = m_rounds.value(answer, Fact::links, "exchanges")) {
                     m_facts.exchanges.insert(m_facts.exchanges.end(), exchanges->begin(), exchanges->end());
                 }
             });
-        }
-    }
-
-    void complete_links()
-    {
-        if (m_knows_federation) {
-            add_missing_links(m_facts, m_cluster, m_behaviors);
-        }
-        if (auto gap = leave_out_hidden_links(m_facts, m_cluster, m_ask)) {
-            m_gaps.push_back(std::move(*gap));
         }
     }
 
@@ -486,7 +388,7 @@ private:
             }
         }
         for (auto const& name : names) {
-            request(connection_path(name), [this, name](auto const& result) {
+            m_rounds.request(connection_path(name), [this, name](auto const& result) {
                 if (auto const answer = read_connection(result); value_of(answer) != nullptr) {
                     m_facts.connections[name] = *value_of(answer);
                 }
@@ -501,14 +403,9 @@ private:
     management::ClientTotals const* m_totals; ///< null: there are no statistics
     Behaviors m_behaviors;
     Facts m_facts;
-    std::vector<Gap> m_gaps;
-    std::set<std::string> m_unknown; ///< what these are about
-    std::vector<QueueKey> m_order;   ///< of the queues asked for, the most urgent first
-    std::vector<Link> m_defined_shovels;
-    bool m_may_hide_shovels = false;
-    bool m_knows_federation = false;
-    std::vector<std::string> m_paths; ///< of the next round
-    std::vector<Take> m_takers;
+    Rounds m_rounds{m_ask};
+    LinkCollector m_links{m_cluster, m_behaviors, m_rounds, m_facts};
+    std::vector<QueueKey> m_order; ///< of the queues asked for, the most urgent first
 };
 
 } // namespace
