@@ -4,14 +4,12 @@
 #include "cmd/cli/typed_hints.hpp"
 #include "cmd/cli/zones.hpp"
 #include "cmd/cluster/commands.hpp"
+#include "cmd/cluster/rolling_checks.hpp"
 #include "cmd/cluster/rolling_page.hpp"
 #include "cmd/cluster/script.hpp"
-#include "cmd/cluster/upgrade_question.hpp"
+#include "cmd/cluster/upgrade_hook.hpp"
 
 #include "base/error.hpp"
-#include "base/poll.hpp"
-#include "base/process.hpp"
-#include "base/shell.hpp"
 #include "base/units.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
@@ -19,7 +17,6 @@
 #include "maintenance/rolling_procedure.hpp"
 #include "output/text.hpp"
 #include "recover/queue_check.hpp"
-#include "runner/restart.hpp"
 #include "runner/tool.hpp"
 #include "safety/rebalance.hpp"
 #include "session/connection.hpp"
@@ -27,7 +24,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <future>
 #include <memory>
 
 namespace rmqha::cmd {
@@ -40,7 +36,6 @@ using maintenance::RollingWanted;
 
 constexpr base::milliseconds k_rolling_time = std::chrono::hours(24); ///< when no --deadline says otherwise
 constexpr auto k_balance_time = std::chrono::minutes(5);
-constexpr auto k_inspection_time = std::chrono::minutes(1);
 
 struct RollingOptions {
     std::vector<std::string> only;
@@ -50,8 +45,7 @@ struct RollingOptions {
     bool anew = false;
     std::string to; ///< of an upgrade, and so is what follows
     UpgradeQuestion check;
-    std::string hook;
-    base::milliseconds hook_time = std::chrono::minutes(30);
+    UpgradeHook hook;
     std::string emit;
     bool resume = false;
 
@@ -69,139 +63,6 @@ std::vector<std::string> nodes_to_restart(Context& context, BrokerAccess const& 
     auto nodes = access.names();
     std::erase_if(nodes, [&](auto const& node) { return !named.empty() && std::ranges::count(named, node) == 0; });
     return nodes;
-}
-
-/// The cluster may have members that nobody configured: restarted it would not be then.
-void require_all_members(safety::StopFacts const& facts, std::vector<std::string> const& known)
-{
-    auto const* const members = value_of(facts.members);
-    if (members == nullptr) {
-        throw Error(ExitCode::unavailable,
-                    "no node reports which nodes the cluster has: " + problem_of(facts.members)->reason);
-    }
-    for (auto const& member : *members) {
-        if (std::ranges::count(known, member) == 0) {
-            throw Error(ExitCode::config,
-                        fmt::format("{} is a member of the cluster, and not among the nodes given", member),
-                        "Give all nodes: --node HOST for each, or in the context.");
-        }
-    }
-}
-
-/// `stopped`: by an upgrade that is gone on with.
-void require_upgradable(Context& context, UpgradeQuestion question, release::Version const& to,
-                        std::set<std::string> const& stopped)
-{
-    question.to = to;
-    question.without = stopped;
-    auto report = ask_for_upgrade(context, question);
-    if (report.upgrade.verdict == maintenance::Verdict::unknown && !stopped.empty()) { // that node may be booting
-        context.console.note("waiting for all nodes to answer");
-        auto& clock = context.clock;
-        base::poll_until({clock, context.stop, clock.now() + k_inspection_time, std::chrono::seconds(5)}, [&] {
-            report = ask_for_upgrade(context, question);
-            return report.upgrade.verdict != maintenance::Verdict::unknown;
-        });
-    }
-    if (report.upgrade.verdict != maintenance::Verdict::yes) {
-        context.console.note(output::escaped_lines(upgrade_page(report, {.width = context.console.width()})));
-        bool const refused = report.upgrade.verdict == maintenance::Verdict::no;
-        throw Error(
-            refused ? ExitCode::no : ExitCode::partial,
-            fmt::format("the cluster {} ready for RabbitMQ {}", refused ? "is not" : "may not be", to_string(to)),
-            fmt::format("See what to do first: rmqha cluster upgrade-check --to {}", to_string(to)));
-    }
-    if (report.upgrade.steps.size() > 1) {
-        auto const& next = report.upgrade.steps.front();
-        throw Error(ExitCode::no,
-                    fmt::format("cannot upgrade directly from {} to {}", report.upgrade.from, to_string(to)),
-                    fmt::format("Upgrade to {} first.", to_string(next.series)));
-    }
-}
-
-void refuse_upgrade_of_pods(runner::Runner const& runner, std::string const& node, std::string const& to)
-{
-    if (runner.platform(node) == runner::Platform::kubernetes) {
-        throw Error(ExitCode::usage, "pods cannot be upgraded by a hook: Kubernetes restarts them with their old image",
-                    fmt::format("Let Kubernetes replace the pods in turn:\n"
-                                "  rmqha cluster upgrade-check --to {0}\n"
-                                "Set an image of {0} in the Helm values, manifest or RabbitmqCluster. Then:\n"
-                                "  kubectl rollout status statefulset/NAME\n"
-                                "  rmqha cluster enable-flags",
-                                to));
-    }
-}
-
-/// Returns the nodes that rmqha does not drain: a preStop hook does, or there is no room for the tool. Throws Error(no)
-/// if a node would lose its data when it stops.
-std::set<std::string> inspect_containers(Context& context, runner::Runner& runner, RollingOptions const& options,
-                                         std::vector<std::string> const& nodes)
-{
-    std::set<std::string> undrained;
-    for (auto const& node : nodes) {
-        auto const container = runner.container(node, context.clock.now() + k_inspection_time, context.stop);
-        if (container && !container->lost_on_stop.empty()) {
-            throw Error(ExitCode::no, fmt::format("{} must not be stopped: {}", node, container->lost_on_stop),
-                        "No node was stopped.");
-        }
-        auto const lack = runner.lack_of_memory(node, context.clock.now() + k_inspection_time, context.stop);
-        if (!lack.empty() && !options.emit.empty()) {
-            throw Error(ExitCode::no, fmt::format("{}: the tools of a script could get it killed: {}", node, lack),
-                        "Leave out --emit: rmqha restarts such a node without them.");
-        }
-        if (!lack.empty()) {
-            context.console.warn(fmt::format("{} will not be drained, since that could get it killed: {}", node, lack));
-        }
-        if (container && (container->drains_on_stop || !lack.empty())) {
-            undrained.insert(node);
-        }
-    }
-    return undrained;
-}
-
-/// A plan is shown even if the hosts cannot be reached.
-void require_restartable(Context& context, runner::Runner& runner, std::vector<safety::StopQuestion> const& stops,
-                         bool is_plan)
-{
-    auto const deadline = context.clock.now() + k_inspection_time;
-    std::vector<std::future<void>> checks;
-    for (auto const& stop : stops) {
-        checks.push_back(std::async(std::launch::async, [&] {
-            auto const& node = *stop.nodes.begin();
-            if (auto const doubt = runner::require_restartable(runner, node, deadline, context.stop); !doubt.empty()) {
-                context.console.warn(
-                    fmt::format("{}: it is not known whether it will start with the same data: {}", node, doubt));
-            }
-        }));
-    }
-    for (auto& check : checks) {
-        try {
-            check.get();
-        } catch (Error const& error) {
-            if (!is_plan || error.code() == ExitCode::no) {
-                throw;
-            }
-            context.console.warn(error.what());
-        }
-    }
-}
-
-base::Command hook_command(RollingOptions const& options, std::string const& node)
-{
-    base::Command command;
-    command.argv = {"/bin/sh", "-c", options.hook};
-    command.environment = {"RMQHA_NODE_NAME=" + node, "RMQHA_NODE_HOST=" + node.substr(node.find('@') + 1)};
-    return command;
-}
-
-void run_hook(Context& context, RollingOptions const& options, std::string const& node)
-{
-    auto const finished = base::run(hook_command(options, node), context.clock.now() + options.hook_time, context.stop);
-    context.console.detail(finished.output);
-    if (finished.status != 0) {
-        throw Error(ExitCode::unavailable,
-                    fmt::format("it ended with {}: {}", finished.status, runner::complaint_in(finished)));
-    }
 }
 
 /// Returns why leaders were not rebalanced, or why the queues are not as well replicated as before.
@@ -233,9 +94,8 @@ std::vector<std::string> typed_commands(runner::Runner const& runner, RollingOpt
                                         std::string const& node)
 {
     std::vector<std::string> lines{runner.describe(node, runner::Act::stop)};
-    if (!options.hook.empty()) {
-        auto const hook = hook_command(options, node);
-        lines.push_back(fmt::format("env {} {}", base::shell_line(hook.environment), base::shell_line(hook.argv)));
+    if (!options.hook.command.empty()) {
+        lines.push_back(options.hook.line(node));
     }
     lines.push_back(runner.describe(node, runner::Act::start));
     if (auto line = runner.describe_wait_for_ready(node); !line.empty()) {
@@ -365,8 +225,8 @@ ExitCode roll(Context& context, RollingOptions const& options)
     auto const stops = stops_of(facts.snapshot, wanted);
     require_restartable(context, access.runner(), stops, context.dry_run() || !options.emit.empty());
     facts = bystanders.gate().complete(std::move(facts), stops);
-    auto plan =
-        planned(access, facts, wanted, options, inspect_containers(context, access.runner(), options, wanted.nodes));
+    auto plan = planned(access, facts, wanted, options,
+                        inspect_containers(context, access.runner(), wanted.nodes, !options.emit.empty()));
     for (auto& node : plan.plan) {
         node.zone = layout.zone_of(node.node);
     }
@@ -394,8 +254,8 @@ ExitCode roll(Context& context, RollingOptions const& options)
         return ExitCode::no;
     }
     std::function<void(std::string const&)> hook;
-    if (!options.hook.empty()) {
-        hook = [&](std::string const& node) { run_hook(context, options, node); };
+    if (!options.hook.command.empty()) {
+        hook = [&](std::string const& node) { options.hook.run(context, node); };
     }
     auto const note = [&](auto const& text) { console.note(text); };
     maintenance::RollingOutcome outcome;
@@ -488,11 +348,11 @@ void add_cluster_rolling(Command cluster)
                                              "Upgrade all nodes, one at a time: your command installs the new version");
     upgrade.add_text("--to", upgrades->to, "VERSION", "Version that --hook installs: 4.2, or 4.2.1").required();
     upgrade
-        .add_text("--hook", upgrades->hook, "COMMAND",
+        .add_text("--hook", upgrades->hook.command, "COMMAND",
                   "Shell command that installs it, run here while a node is stopped; $RMQHA_NODE_NAME is the node, "
                   "$RMQHA_NODE_HOST its host")
         .required();
-    upgrade.add_duration("--hook-timeout", upgrades->hook_time,
+    upgrade.add_duration("--hook-timeout", upgrades->hook.timeout,
                          "Time limit for this command on each node (default 30m)");
     add_upgrade_options(upgrade, upgrades->check);
     add_rolling_options(upgrade, *upgrades);
