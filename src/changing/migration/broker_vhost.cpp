@@ -2,15 +2,14 @@
 
 #include "amqp/channel.hpp"
 #include "base/digest.hpp"
-#include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "base/poll.hpp"
 #include "base/random.hpp"
-#include "base/units.hpp"
 #include "management/request.hpp"
 #include "management/site_objects.hpp"
 #include "messaging/envelope_value.hpp"
 #include "migration/arguments.hpp"
+#include "migration/requests.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
 #include "topology/binding_arguments.hpp"
@@ -30,17 +29,6 @@ namespace {
 
 using topology::k_tick_time;
 using topology::Kind;
-
-/// For messages that were routed just before a binding was removed, and have not reached the queue yet.
-constexpr base::milliseconds k_in_flight_time{250};
-constexpr base::milliseconds k_request_time{60'000};
-constexpr base::milliseconds k_acknowledgement_time{15'000};
-constexpr base::milliseconds k_disconnect_time{2'000};
-
-std::string queue_title(std::string const& queue)
-{
-    return title_of(topology::Object{Kind::queue, queue});
-}
 
 amqp::Table table_of(topology::Arguments const& arguments)
 {
@@ -64,17 +52,6 @@ amqp::BindingSpec spec_of(topology::Binding const& binding)
     return {binding.source, binding.destination.name, binding.routing_key, std::move(*arguments)};
 }
 
-/// The workers keep the connections behind these two.
-session::Amqp amqp_of(session::Session& session)
-{
-    return {session, {.command = "queue migrate", .timeout = k_request_time}};
-}
-
-session::Management api_of(session::Session& session)
-{
-    return {session, base::milliseconds::max()};
-}
-
 } // namespace
 
 BrokerVhost::BrokerVhost(session::Workers& workers, session::Session& session, Mover const& mover,
@@ -84,7 +61,8 @@ BrokerVhost::BrokerVhost(session::Workers& workers, session::Session& session, M
       m_session(*m_sessions.front()),
       m_mover(mover),
       m_workload(workload),
-      m_vhost(session.settings().vhost)
+      m_vhost(session.settings().vhost),
+      m_counter(m_session, [this](std::string const& queue) -> session::Session& { return session_for(queue); })
 {
 }
 
@@ -205,49 +183,6 @@ Usage BrokerVhost::usage(std::string const& queue)
     return {.ready = state.messages, .consumers = state.consumers};
 }
 
-std::uint64_t BrokerVhost::listed_messages(std::string const& queue, base::TimePoint since)
-{
-    return m_depths.find(m_session, queue, since).value_or(topology::Depth{}).total.lower_bound();
-}
-
-/// Without consumers, too. False says nothing.
-bool BrokerVhost::is_listed_as_empty(std::string const& queue, base::TimePoint not_before)
-{
-    auto const depth = m_depths.find(m_session, queue, not_before);
-    if (!depth) {
-        return false;
-    }
-    auto const count =
-        topology::Counter(session_for(queue), k_request_time).count_listed(m_vhost, queue, *depth, {.probes = true});
-    return count.total.is_zero() && count.consumers == 0U;
-}
-
-Contents BrokerVhost::contents(std::string const& queue, base::TimePoint since)
-{
-    return is_listed_as_empty(queue, since) ? Contents{.is_empty = true} : count(queue, since);
-}
-
-Contents BrokerVhost::count(std::string const& queue, std::optional<base::TimePoint> since)
-{
-    using Wait = topology::CountOptions::Wait;
-    auto const count =
-        topology::Counter(session_for(queue), k_request_time)
-            .count(m_vhost, queue,
-                   {.wait = since ? Wait::for_exact : Wait::no, .since = since, .probes = since.has_value()});
-    auto const ready = count.ready.lower_bound();
-    bool const is_known = since ? count.total.exact || count.total.lower_bound() > 0 : count.withheld.has_value();
-    if (!is_known || !count.consumers || count.is_gone) {
-        throw base::Error(base::ExitCode::unavailable,
-                          fmt::format("{} does not report its messages{}{}", queue_title(queue),
-                                      count.problem.empty() ? "" : ": ", count.problem),
-                          "Check it with `rmqha queue status`, then run the same command again.");
-    }
-    return {.ready = ready,
-            .held = count.unacknowledged.lower_bound() + count.withheld.lower_bound(),
-            .consumers = *count.consumers,
-            .is_empty = count.total.is_zero()};
-}
-
 /// The broker checks write on the destination, and read on the source, before it finds nothing to unbind. Permissions
 /// go by name, so a queue's name can stand for the source.
 void BrokerVhost::require_permissions(std::vector<std::string> const& queues)
@@ -281,7 +216,7 @@ void BrokerVhost::wait_until_unused(std::vector<std::string> const& queues, std:
     std::atomic<bool> is_refused = false; // one is enough, and each may take seconds
     base::throw_first(run(queues.size(), [&](std::size_t index) {
         auto const& queue = queues[index];
-        auto const depth = m_depths.find(m_session, queue, started);
+        auto const depth = m_counter.listed(queue, started);
         if (is_refused || (depth ? depth->type : find(queue).value_or(topology::Queue{.type = ""}).type) != type) {
             return;
         }
@@ -290,43 +225,12 @@ void BrokerVhost::wait_until_unused(std::vector<std::string> const& queues, std:
             return;
         }
         try {
-            wait_until_unused(queue);
+            m_counter.wait_until_unused(queue);
         } catch (base::Error const& error) {
             is_refused = is_refused || error.code() == base::ExitCode::no;
             throw;
         }
     }));
-}
-
-void BrokerVhost::wait_until_unused(std::string const& queue)
-{
-    auto const started = m_session.clock.now();
-    bool announced = false;
-    for (auto now = count(queue, {}); now.consumers > 0 || now.held > 0; now = count(queue, {})) {
-        auto const waited = m_session.clock.now() - started;
-        if (now.consumers > 0 && waited >= k_disconnect_time) {
-            throw base::Error(base::ExitCode::no,
-                              fmt::format("{} has {}", queue_title(queue), base::counted(now.consumers, "consumer")),
-                              "The messages that they work on would be lost. Stop them, and start them again "
-                              "afterwards; or use --to-vhost.");
-        }
-        auto const held = base::counted(now.held, "unacknowledged message");
-        if (waited >= k_acknowledgement_time) {
-            auto const holders = read_holders(api_of(m_session).get(fmt::format(
-                "/api/vhosts/{}/channels?columns=name,user,messages_unacknowledged", base::percent_encoded(m_vhost))));
-            throw base::Error(
-                base::ExitCode::no, fmt::format("{} has {}", queue_title(queue), held),
-                fmt::format("They would be lost with the queue. {}Run the same command again when they are "
-                            "acknowledged, or their client has disconnected.",
-                            holders.empty() ? ""
-                                            : fmt::format("Clients that hold messages in this vhost: {}. ",
-                                                          fmt::join(holders, ", "))));
-        }
-        if (now.consumers == 0 && !std::exchange(announced, true)) {
-            m_session.console.note(fmt::format("{}: waiting for {}", queue, held));
-        }
-        pause(k_in_flight_time);
-    }
 }
 
 /// The broker's if-empty overlooks unacknowledged messages, and quorum queues do not have it.
@@ -342,8 +246,8 @@ bool BrokerVhost::remove_unused(std::string const& queue, base::TimePoint since)
     // No client consumes from a spare queue. What one holds of another quorum queue shows only at its next tick.
     auto const settled = since + (is_classic || is_spare ? k_in_flight_time : k_tick_time);
     session.clock.sleep_until(settled, session.stop);
-    if (is_classic || !is_listed_as_empty(queue, settled)) {
-        if (auto const rest = count(queue, since); !rest.is_empty || (rest.consumers > 0 && !is_spare)) {
+    if (is_classic || !m_counter.is_listed_as_empty(queue, settled)) {
+        if (auto const rest = m_counter.count(queue, since); !rest.is_empty || (rest.consumers > 0 && !is_spare)) {
             return false;
         }
     }

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "migration/depth_list.hpp"
 #include "migration/mover.hpp"
 #include "migration/plan.hpp"
+#include "migration/queue_counter.hpp"
 #include "migration/vhost_client.hpp"
 #include "session/workers.hpp"
 #include "topology/waiting.hpp"
@@ -11,14 +11,6 @@
 #include <string>
 
 namespace rmqha::migration {
-
-/// What a queue holds, and who uses it.
-struct Contents {
-    std::uint64_t ready = 0;
-    std::uint64_t held = 0; ///< delivered and not acknowledged, or withheld: see topology::QueueCount
-    std::uint64_t consumers = 0;
-    bool is_empty = false; ///< for certain
-};
 
 /// The vhost of a session. Declares and bindings go over AMQP, which keeps the types of arguments. The jobs of run()
 /// may call it at the same time. All that concerns one queue goes to one node, and the queues are spread over the
@@ -50,10 +42,7 @@ public:
     Pass move_to(BrokerVhost& target, Mover::Queues const& queues, Expect expect);
 
     void declare(Declarations const& declarations);
-    /// As the list of queues had them at `since` or later; 0 if it does not say.
-    std::uint64_t listed_messages(std::string const& queue, base::TimePoint since);
-    /// Exactly, as of `since`. Throws Error(unavailable) when the queue does not say.
-    Contents contents(std::string const& queue, base::TimePoint since);
+    QueueCounter& counter() noexcept { return m_counter; }
     /// The messages of other queues that will expire into these.
     std::vector<topology::Waiting> still_to_arrive(std::vector<std::string> const& queues);
     /// Waits a little for the consumers of those queues that have this type to leave, and to settle their messages.
@@ -68,10 +57,6 @@ private:
     void await_listing(std::vector<topology::Binding> const& bindings);
     void declare_bindings(std::vector<topology::Binding> const& bindings);
     std::vector<topology::Binding> bindings_to(topology::Object const& destination);
-    /// Without `since`, those of a quorum queue may be 5 s old.
-    Contents count(std::string const& queue, std::optional<base::TimePoint> since);
-    bool is_listed_as_empty(std::string const& queue, base::TimePoint not_before);
-    void wait_until_unused(std::string const& queue);
 
     session::Workers& m_workers;
     std::vector<session::Session*> const m_sessions;
@@ -81,7 +66,7 @@ private:
     std::string const m_vhost;
     session::Workers::Order m_order = session::Workers::Order::any;
     std::atomic<bool> m_runs_alone = true;
-    DepthList m_depths;
+    QueueCounter m_counter;
 };
 
 } // namespace rmqha::migration

@@ -267,7 +267,9 @@ bool Run::drain(Direction const& direction, std::vector<std::string> queues)
     }
     std::vector<Draining> all;
     for (auto const started = from.now(); auto const& queue : queues) {
-        all.push_back({.queue = queue, .listed = from.listed_messages(queue, started)});
+        all.push_back(
+            {.queue = queue,
+             .listed = from.counter().listed(queue, started).value_or(topology::Depth{}).total.lower_bound()});
     }
     auto const pass = [&](Draining& one) {
         record(direction.step, subject_of(one.queue), [&] {
@@ -296,7 +298,8 @@ bool Run::drain(Direction const& direction, std::vector<std::string> queues)
                                           "command again after their delay",
                                           waiting_text(waiting), direction.from.settings().vhost));
     }
-    each(all, Order::any, [&, moved = from.now()](Draining& one) { one.rest = from.contents(one.queue, moved); });
+    each(all, Order::any,
+         [&, moved = from.now()](Draining& one) { one.rest = from.counter().contents(one.queue, moved); });
     for (auto const& one : all) {
         m_outcome(one.queue, one.rest.is_empty ? direction.outcome : "some messages remain");
         if (!one.rest.is_empty) {
