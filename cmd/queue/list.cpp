@@ -2,12 +2,11 @@
 #include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/page/parts.hpp"
-#include "cmd/page/policy.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/details_page.hpp"
+#include "cmd/queue/list_columns.hpp"
 
 #include "base/node_name.hpp"
-#include "base/spelling.hpp"
 #include "base/units.hpp"
 #include "health/finding_json.hpp"
 #include "output/json.hpp"
@@ -18,14 +17,12 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <functional>
 #include <memory>
 
 namespace rmqha::cmd {
 
 namespace {
 
-using output::Align;
 using output::Field;
 using queues::Listed;
 
@@ -40,136 +37,8 @@ struct ListOptions {
     ListStyle style;
 };
 
-/// What a column needs in addition to the list of queues.
-enum class Needs { nothing, sizes, rates };
-
-struct Row {
-    Listed const& one;
-    queues::Statistics const& statistics;
-    queues::View const& view;
-};
-
-struct Column {
-    std::string name;
-    output::Table::Column layout;
-    std::function<Field(Row const&)> field;
-    std::function<std::optional<double>(Row const&)> figure{}; ///< to sort by; without one, the text counts
-    Needs needs = Needs::nothing;
-};
-
-/// `value` gives what the broker has reported of a row.
-template <typename Value, typename Text>
-Column figure_column(std::string name, std::string heading, Value value, Text text, Needs needs = Needs::nothing)
-{
-    return {
-        .name = std::move(name),
-        .layout = {std::move(heading), Align::right},
-        .field =
-            [=](Row const& row) {
-                return value(row) ? Field::number(text(*value(row)), fmt::format("{}", *value(row))) : Field::missing();
-            },
-        .figure =
-            [=](Row const& row) { return value(row) ? std::optional(static_cast<double>(*value(row))) : std::nullopt; },
-        .needs = needs};
-}
-
-Field findings_field(Listed const& one)
-{
-    std::vector<std::string> words;
-    for (auto const& finding : one.findings) {
-        words.push_back(in_short(finding));
-    }
-    return words.empty() ? Field::missing("-", output::Style::faint)
-                         : Field(fmt::format("{}", fmt::join(words, ", ")), style_of(one.findings.front().severity));
-}
-
-/// The worst finding counts most, then whether messages are at risk, then the number of findings.
-double risk_of(Row const& row)
-{
-    auto const& findings = row.one.findings;
-    auto const worst = findings.empty() ? 0 : static_cast<int>(findings.front().severity);
-    return (worst * 2 + (row.one.at_risk() ? 1 : 0)) * 1000.0 + static_cast<double>(findings.size());
-}
-
-std::vector<Column> const& columns()
-{
-    using base::format_count;
-    using base::format_size;
-    using output::Table;
-    static std::vector<Column> const k_columns{
-        {"vhost", Table::shared("VHOST"), [](Row const& row) { return row.one.queue.vhost; }},
-        {"name", {"NAME", Align::left, true}, [](Row const& row) { return row.one.queue.name; }},
-        {"type", Table::shared("TYPE"), [](Row const& row) { return row.one.queue.type; }},
-        {"state", Table::shared("STATE"), [](Row const& row) { return row.one.queue.state; }},
-        {"leader", Table::nodes("LEADER", true),
-         [](Row const& row) {
-             auto const& leader = row.one.queue.leader;
-             bool const dead = !leader.empty() && !row.view.running.contains(leader);
-             return dead ? Field(leader, output::Style::bad) : Field::text_or_missing(leader);
-         }},
-        {"copies",
-         {.heading = "COPIES", .align = Align::right, .folds = true},
-         [](Row const& row) {
-             auto const text = copies_text(row.one.queue, row.view.running);
-             return text == "-" ? Field::missing() : text;
-         }},
-        figure_column(
-            "messages", "MESSAGES", [](Row const& row) { return row.one.queue.messages; }, format_count),
-        figure_column(
-            "ready", "READY", [](Row const& row) { return row.one.queue.messages_ready; }, format_count),
-        figure_column(
-            "unacked", "UNACKED", [](Row const& row) { return row.one.queue.messages_unacknowledged; }, format_count),
-        figure_column(
-            "consumers", "CONSUMERS", [](Row const& row) { return row.one.queue.consumers; }, format_count),
-        figure_column(
-            "publish-rate", "IN/S", [](Row const& row) { return row.statistics.publish_rate; }, rate_text,
-            Needs::rates),
-        figure_column(
-            "deliver-rate", "OUT/S", [](Row const& row) { return row.statistics.deliver_rate; }, rate_text,
-            Needs::rates),
-        figure_column(
-            "ack-rate", "ACK/S", [](Row const& row) { return row.statistics.ack_rate; }, rate_text, Needs::rates),
-        figure_column(
-            "memory", "MEMORY", [](Row const& row) { return row.statistics.memory; }, format_size, Needs::sizes),
-        figure_column(
-            "bytes", "BYTES", [](Row const& row) { return row.statistics.message_bytes; }, format_size, Needs::sizes),
-        {"durable", Table::shared("DURABLE"), [](Row const& row) { return row.one.queue.durable ? "yes" : "no"; }},
-        {"policy", Table::shared("POLICY"),
-         [](Row const& row) { return Field::text_or_missing(row.one.queue.policy); }},
-        {"arguments",
-         {.heading = "ARGUMENTS", .wraps = true},
-         [](Row const& row) {
-             return row.one.queue.arguments.empty() ? Field::missing() : line_of(row.one.queue.arguments);
-         }},
-        {"findings",
-         {.heading = "FINDINGS", .wraps = true},
-         [](Row const& row) { return findings_field(row.one); },
-         risk_of},
-    };
-    return k_columns;
-}
-
-/// Also by the names that rabbitmqctl has for them.
-Column const& column(std::string name, char const* option)
-{
-    name = name == "risk"                     ? "findings"
-           : name == "rate"                   ? "publish-rate"
-           : name.ends_with("unacknowledged") ? "unacked"
-           : name.starts_with("message")      ? name.substr(name.find('_') + 1)
-                                              : name;
-    std::vector<std::string> known;
-    for (auto const& one : columns()) {
-        if (one.name == name) {
-            return one;
-        }
-        known.push_back(one.name);
-    }
-    throw base::Error(base::ExitCode::usage, fmt::format("{}: no such column \"{}\"", option, name),
-                      fmt::format("Columns: {}.", fmt::join(known, ", ")) + base::did_you_mean(name, known));
-}
-
 /// The usual ones include that of --sort.
-std::vector<Column> chosen_columns(ListOptions const& options)
+std::vector<QueueColumn> chosen_columns(ListOptions const& options)
 {
     auto names = options.style.columns;
     if (names.empty()) {
@@ -177,13 +46,13 @@ std::vector<Column> chosen_columns(ListOptions const& options)
         if (options.all_vhosts) {
             names.insert(names.begin(), "vhost");
         }
-        if (auto const& sorted = column(options.sort, "--sort").name; std::ranges::count(names, sorted) == 0) {
+        if (auto const& sorted = queue_column(options.sort, "--sort").name; std::ranges::count(names, sorted) == 0) {
             names.insert(names.end() - 1, sorted);
         }
     }
-    std::vector<Column> chosen;
+    std::vector<QueueColumn> chosen;
     for (auto const& name : names) {
-        chosen.push_back(column(name, "--columns"));
+        chosen.push_back(queue_column(name, "--columns"));
     }
     return chosen;
 }
@@ -191,10 +60,10 @@ std::vector<Column> chosen_columns(ListOptions const& options)
 /// The queues, with their statistics if a column needs them.
 struct Listing {
     queues::View view;
-    Needs fetched = Needs::nothing;
+    QueueStatistics fetched = QueueStatistics::none;
     std::map<management::QueueKey, queues::Statistics> statistics{};
 
-    Row row_of(Listed const& one) const
+    QueueRow row_of(Listed const& one) const
     {
         static queues::Statistics const k_unknown;
         auto const found = statistics.empty() ? statistics.end() : statistics.find({one.queue.vhost, one.queue.name});
@@ -203,7 +72,7 @@ struct Listing {
 };
 
 /// Texts rise and figures fall; what is not known comes last.
-void sort_by(Listing& listing, Column const& column, bool reverse)
+void sort_by(Listing& listing, QueueColumn const& column, bool reverse)
 {
     auto& list = listing.view.queues;
     queues::sort_by_name(list);
@@ -226,7 +95,7 @@ void sort_by(Listing& listing, Column const& column, bool reverse)
 nlohmann::ordered_json listed_json(Listing const& listing, Listed const& one)
 {
     auto json = declared_queue_json(one.queue);
-    if (listing.fetched != Needs::nothing) {
+    if (listing.fetched != QueueStatistics::none) {
         json.update(statistics_json(listing.row_of(one).statistics));
     }
     json["at_risk"] = one.at_risk();
@@ -304,7 +173,7 @@ void count_few(Context& context, queues::View& view, queues::Filter const& filte
 base::ExitCode list(Context& context, ListOptions const& options)
 {
     auto const columns = chosen_columns(options);
-    auto const& sorted = column(options.sort, "--sort");
+    auto const& sorted = queue_column(options.sort, "--sort");
     auto filter = options.filter;
     if (!options.pattern.empty()) {
         filter.pattern = policy::Pattern(options.pattern);
@@ -340,11 +209,11 @@ base::ExitCode list(Context& context, ListOptions const& options)
     }
     warn_of_unknown(context, view, filter);
     std::erase_if(view.queues, [&](Listed const& one) { return !queues::matches(one, filter); });
-    listing.fetched = std::max(sorted.needs, std::ranges::max(columns, {}, &Column::needs).needs);
-    if (listing.fetched != Needs::nothing && !view.queues.empty()) {
+    listing.fetched = std::max(sorted.needs, std::ranges::max(columns, {}, &QueueColumn::needs).needs);
+    if (listing.fetched != QueueStatistics::none && !view.queues.empty()) {
         session::Management api(context, std::chrono::minutes(1));
         listing.statistics =
-            queues::get_statistics(api, {.vhost = filter.vhost, .rates = listing.fetched == Needs::rates});
+            queues::get_statistics(api, {.vhost = filter.vhost, .rates = listing.fetched == QueueStatistics::rates});
     }
     sort_by(listing, sorted, options.reverse);
     view.queues.resize(std::min(view.queues.size(), options.limit));
@@ -353,7 +222,7 @@ base::ExitCode list(Context& context, ListOptions const& options)
         return base::ExitCode::ok;
     }
     std::vector<output::List::Column> layout;
-    std::ranges::transform(columns, std::back_inserter(layout), [](Column const& one) {
+    std::ranges::transform(columns, std::back_inserter(layout), [](QueueColumn const& one) {
         return output::List::Column{one.name, one.layout};
     });
     output::List rows(layout);
@@ -396,7 +265,7 @@ void add_queue_list(Command queue)
     sub.add_flag("--unused", filter.unused, "show only queues without consumers, and no streams");
     sub.add_number("--backlog", filter.backlog, {.low = 0}, "show only queues with at least this many messages");
     std::vector<std::string> names;
-    for (auto const& one : columns()) {
+    for (auto const& one : queue_columns()) {
         names.push_back(one.name);
     }
     sub.add_text("--columns", options->style.columns, "A,B",
