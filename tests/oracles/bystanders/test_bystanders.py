@@ -1,7 +1,7 @@
 """No command costs a bystander's messages, unless it has said so beforehand and was allowed to.
 
-Each seed plants bystanders on random nodes and runs a disturbing command among them, twice. Seeds 1 to 15 reach every
-command. A command first runs without consent, and must then lose nothing. If it refuses, it runs again with consent, and
+Each disturbing command runs among bystanders; the seed chooses their nodes, and the command's options.
+A command first runs without consent, and must then lose nothing. If it refuses, it runs again with consent, and
 may lose the messages of the queues that it has warned of. Among robust queues alone it must not refuse.
 """
 import random
@@ -103,8 +103,6 @@ def try_command(cluster, command, chance):
         assert bystanders.current_policies() == bystanders.policies
 
 
-@pytest.mark.parametrize("turn", (0, 1))
-def test_every_loss_was_announced(cluster, seed, turn):
-    chance, names = random.Random(f"{seed}-{turn}"), list(COMMANDS)
-    rest = names[15:] + ["failover drill", "cluster rolling-restart", "failover drill", "cluster drain", "failover drill"]
-    try_command(cluster, names[(seed - 1) % 15] if turn == 0 else rest[(seed + 1) % len(rest)], chance)
+@pytest.mark.parametrize("command", COMMANDS)
+def test_every_loss_was_announced(cluster, command, seed):
+    try_command(cluster, command, random.Random(f"{command} {seed}"))
