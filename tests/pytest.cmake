@@ -21,7 +21,6 @@ foreach(suite access catalog dry-run)
     string(REPLACE - _ directory ${suite})
     add_pytest(${suite} ${suite}-main system/${directory})
 endforeach()
-add_pytest(twin twin-main oracles/twin)
 add_pytest(definitions-oracle definitions-oracle-main oracles/definitions)
 
 # a part of these,
@@ -29,6 +28,8 @@ foreach(suite flow moving sites upgrade)
     add_pytest(${suite}.main ${suite}-main system/${suite} -m main)
     add_pytest(${suite} ${suite} system/${suite} -m "not main and not current")
 endforeach()
+add_pytest(twin.main twin-main oracles/twin -m main)
+add_pytest(twin twin oracles/twin -m "not main")
 
 # a part of these on the newest version only,
 foreach(suite applications bystanders causes everyday hosts)

@@ -31,9 +31,7 @@ NEEDS = {waiting.cut_route: [rascal], waiting.restart_link: [federation], waitin
          **dict.fromkeys((changes.policy, changes.delete, moves.migrate_in_place), [federation, None, None])}
 SCENARIOS = {scenario.__name__: scenario for scenario in (*UPGRADE, *IN_PLACE, changes.nothing)}
 SEEDS_AT_ONCE = 6
-MOST_REFUSED, ENOUGH_FOR_A_SHARE = 0.2, 10  # of the ordinary cases
-
-pytestmark = pytest.mark.main
+ORDINARY_CASES, MOST_REFUSED = 10, 2
 
 
 def pytest_generate_tests(metafunc):
@@ -71,26 +69,38 @@ def cluster_of(program, pytestconfig):
 
 
 @pytest.fixture(scope="module")
-def reports(cluster_of, pytestconfig, way):
+def options(cluster_of, pytestconfig, way):
     given = pytestconfig.option
     if series(way[0]) < (3, 12):
         pytest.skip("its topologies have policies for one type of queue, which need RabbitMQ 3.12")
     if given.scenario == "restore" and len(way) == 1:
         pytest.skip("restore needs two versions")
-    options = SimpleNamespace(source=cluster_of(way[0]), target=cluster_of(way[1]) if way[1:] else None, mode=" to ".join(way),
-                              scenario=given.scenario, keep=given.keep)
-    return dict(zip(given.seeds, side_by_side(run_seed, [(options, seed) for seed in given.seeds], SEEDS_AT_ONCE)))
+    return SimpleNamespace(source=cluster_of(way[0]), target=cluster_of(way[1]) if way[1:] else None, mode=" to ".join(way),
+                           scenario=given.scenario, keep=given.keep)
 
 
+def run_seeds(options, seeds):
+    return side_by_side(run_seed, [(options, seed) for seed in seeds], SEEDS_AT_ONCE)
+
+
+@pytest.fixture(scope="module")
+def reports(options, pytestconfig):
+    return dict(zip(pytestconfig.option.seeds, run_seeds(options, pytestconfig.option.seeds)))
+
+
+@pytest.mark.main
 def test_seed(reports, seed):
     report = reports[seed]
     print(*report.log, f"{report.kind}; refused: {report.refusals}; {report.allowed} named differences", sep="\n")
     assert not report.findings, "\n".join(f"{one.aspect}: {one.text}" for one in report.findings[:20])
 
 
-def test_few_ordinary_cases_are_refused(reports):
-    ordinary = [report for report in reports.values() if report.ordinary]
-    if len(ordinary) < ENOUGH_FOR_A_SHARE:
-        pytest.skip(f"needs {ENOUGH_FOR_A_SHARE} ordinary cases: give more seeds")
-    refused = {report.seed: report.refusals for report in ordinary if report.refusals}
-    assert len(refused) <= MOST_REFUSED * len(ordinary)
+def test_few_ordinary_cases_are_refused(options):
+    """Only its run shows whether a case is ordinary. The seeds are its own, and the same in every run."""
+    ordinary = []
+    for first in range(1001, 1100, SEEDS_AT_ONCE):
+        if len(ordinary) < ORDINARY_CASES:
+            ordinary += [report for report in run_seeds(options, range(first, first + SEEDS_AT_ONCE)) if report.ordinary]
+    assert len(ordinary) >= ORDINARY_CASES
+    refused = {report.seed: report.refusals for report in ordinary[:ORDINARY_CASES] if report.refusals}
+    assert len(refused) <= MOST_REFUSED, refused
