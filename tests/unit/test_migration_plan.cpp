@@ -437,6 +437,18 @@ TEST_CASE("the time of a migration grows with its queues, their messages and rep
     CHECK(scene.plan().stops_consumers);
 }
 
+TEST_CASE("the time of a migration is that of the benchmark", "[migration]")
+{
+    Scene scene("4.3.6", {}, Mode::in_place);
+    for (int number = 1; number < 200; ++number) {
+        scene.add({.name = "q" + std::to_string(number)}, "work");
+    }
+    CHECK(scene.plan().time_to_move == std::chrono::seconds(13)); // 60 ms for each queue with its binding, and one wait
+    scene.facts.nodes = 3;
+    scene.facts.messages["jobs"] = 450'000;
+    CHECK(scene.plan().time_to_move == std::chrono::seconds(248)); // 4,500 messages a second; all times 2.2; two waits
+}
+
 TEST_CASE("a plan for another vhost names the queues and exchanges that stay behind", "[migration]")
 {
     Scene scene("4.3.6", {}, Mode::elsewhere);
