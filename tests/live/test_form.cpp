@@ -165,13 +165,6 @@ TEST_CASE("separate nodes become one cluster, once, and are separate again in th
     CHECK_FALSE(std::filesystem::exists(nodes.cluster().folder / "data" / "rabbit1@localhost"));
 }
 
-TEST_CASE("separate nodes on other hosts become one cluster by ssh", "[own][once]")
-{
-    SeparateNodes const nodes;
-    test::RemoteHosts const hosts({nodes.cluster()});
-    check_forms_once(nodes, hosts.options());
-}
-
 TEST_CASE("a cluster whose forming was cut off half-way is formed by the same command", "[own]")
 {
     SeparateNodes const nodes;

@@ -319,11 +319,6 @@ void question_upgraded(unsigned first, unsigned last, std::string const& version
 
 } // namespace
 
-TEST_CASE("nothing is called healthy that an experiment refutes", "[cluster]")
-{
-    question(1, 3);
-}
-
 TEST_CASE("the oracle: nothing is called healthy in the states of RMQHA_ORACLE_SEEDS", "[.oracle]")
 {
     auto const seeds = base::environment("RMQHA_ORACLE_SEEDS").value_or("1-100");

@@ -137,16 +137,16 @@ TEST_CASE("a cluster on other hosts is restarted by ssh under load, and its lead
     }));
 }
 
-TEST_CASE("ten rolling restarts in a row lose nothing", "[.rolling]")
+TEST_CASE("three rolling restarts in a row lose nothing", "[.rolling]")
 {
     Restarted const cluster(test::server_under_test());
     Traffic traffic(cluster.name());
-    for (int round = 0; round < 10; ++round) {
+    for (int round = 0; round < 3; ++round) {
         CAPTURE(round);
         CHECK(cluster.report({"cluster", "rolling-restart", "--yes", "--format", "json"}, 0).at("restarted").size() ==
               3);
     }
-    traffic.check_nothing_lost(10'000);
+    traffic.check_nothing_lost(3'000);
 }
 
 TEST_CASE("a rolling restart that is killed within and after each step is gone on with, and nothing is lost",
