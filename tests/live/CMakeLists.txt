@@ -1,7 +1,7 @@
 # Tests against real brokers: for each version a cluster of three nodes, started and stopped by a fixture.
-file(GLOB RMQHA_LIVE_TESTS CONFIGURE_DEPENDS *.cpp)
+file(GLOB_RECURSE RMQHA_LIVE_TESTS CONFIGURE_DEPENDS *.cpp)
 add_executable(live_tests ${RMQHA_LIVE_TESTS})
-compile_together(live_tests test_ bench consume failover monitor policy queue)
+compile_together(live_tests [a-z]+/test_ bench consume failover monitor policy queue)
 target_link_libraries(live_tests PRIVATE rmqha_test_support rmqha_test_main)
 add_dependencies(live_tests rmqha)
 # The only way to have catch_discover_tests put a command before each test.
@@ -53,3 +53,11 @@ foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
             FIXTURES_REQUIRED cluster-${version}-cluster RESOURCE_LOCK cluster-${version}-cluster)
     endforeach()
 endforeach()
+
+# Each folder is an area, and its tests are also the suite live-AREA.
+set(areas ${CMAKE_CURRENT_BINARY_DIR}/areas.cmake)
+list(JOIN RMQHA_LIVE_VERSIONS , versions)
+add_custom_command(TARGET live_tests POST_BUILD VERBATIM COMMAND ${CMAKE_COMMAND} -DVERSIONS=${versions} -DOUTPUT=${areas}
+    "-DPROGRAM=${CMAKE_CROSSCOMPILING_EMULATOR};$<TARGET_FILE:live_tests>" -P ${CMAKE_CURRENT_SOURCE_DIR}/label_areas.cmake)
+file(WRITE ${areas}.optional "include(\"${areas}\" OPTIONAL)\n")
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${areas}.optional)

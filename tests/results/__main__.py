@@ -13,7 +13,7 @@ from results.store import FAILED, PASSED, SKIPPED, WAITING, Store, is_time_up, o
 
 TESTS_FAILED, UNFINISHED = 8, 75  # exit codes; the first is ctest's
 RESULT = re.compile(r" *\d+/\d+ Test +#(?P<number>\d+): .*(?:   |\*\*\*)(?P<outcome>[A-Z].*?) +(?P<seconds>[\d.]+) sec$")
-Test = collections.namedtuple("Test", "number name label has_cases")
+Test = collections.namedtuple("Test", "number name labels has_cases")
 
 
 def all_tests():
@@ -21,13 +21,13 @@ def all_tests():
     for number, test in enumerate(json.loads(subprocess.check_output(["ctest", "--show-only=json-v1"]))["tests"], 1):
         values = {one["name"]: one["value"] for one in test.get("properties", ())}
         has_cases = any(variable.startswith("RMQHA_TEST=") for variable in values.get("ENVIRONMENT", ()))
-        tests.append(Test(number, test["name"], values.get("LABELS", [""])[0], has_cases))
+        tests.append(Test(number, test["name"], values.get("LABELS", []), has_cases))
     return tests
 
 
 def is_in(test, suite):
     """The part of a suite that CI runs is labelled SUITE-main."""
-    return test.label.endswith("-main") if suite == "main" else test.label.removesuffix("-main") == suite
+    return any(label.endswith("-main") if suite == "main" else label.removesuffix("-main") == suite for label in test.labels)
 
 
 def skipped_in_log():

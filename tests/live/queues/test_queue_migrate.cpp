@@ -1,4 +1,4 @@
-#include "live/migration_scene.hpp"
+#include "live/queues/migration_scene.hpp"
 
 #include "amqp/failure.hpp"
 #include "base/file.hpp"

@@ -1,5 +1,5 @@
 #include "live/exporter.hpp"
-#include "live/monitored.hpp"
+#include "live/monitor/monitored.hpp"
 
 #include "base/file.hpp"
 #include "support/brokers.hpp"

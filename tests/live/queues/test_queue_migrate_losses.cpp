@@ -1,5 +1,5 @@
 // Ways to lose messages in a migration. The witness is the management API, which reads queues by itself.
-#include "live/migration_scene.hpp"
+#include "live/queues/migration_scene.hpp"
 
 #include "amqp/channel.hpp"
 #include "support/catch.hpp"

@@ -1,0 +1,13 @@
+# Writes to OUTPUT what gives each test of PROGRAM the label of its folder, on all VERSIONS. ctest ignores names that it does not have.
+string(REPLACE , ";" VERSIONS ${VERSIONS})
+file(GLOB sources RELATIVE ${CMAKE_CURRENT_LIST_DIR} ${CMAKE_CURRENT_LIST_DIR}/*/test_*.cpp)
+file(WRITE ${OUTPUT} "")
+foreach(source IN LISTS sources)
+    cmake_path(GET source PARENT_PATH area)
+    cmake_path(GET source STEM stem)
+    execute_process(COMMAND ${PROGRAM} --filenames-as-tags --list-test-names-only "[#${stem}]" OUTPUT_VARIABLE names)
+    foreach(version IN LISTS VERSIONS)
+        string(REGEX REPLACE "([^\n]+)" "set_tests_properties([==[${version}/\\1]==] PROPERTIES LABELS live-${area})" lines "${names}")
+        file(APPEND ${OUTPUT} "${lines}")
+    endforeach()
+endforeach()
