@@ -384,6 +384,17 @@ TEST_CASE("a node that an upgrade keeps from starting is told what it lacks")
     CHECK_THAT(cause.remedy, Catch::Contains("rmqha cluster enable-flags"));
 }
 
+TEST_CASE("a plugin that a node starts without is named, with the reason")
+{
+    Logs logs;
+    logs.add("a@h", 1,
+             "Failed to enable some plugins: \n    rabbitmq_top:\n        Missing dependencies: [amqp_client]",
+             "warning");
+    auto const cause = cause_of(logs);
+    CHECK(cause.code == "PLUGIN-SKIPPED");
+    CHECK_THAT(cause.summary, Catch::EndsWith("started without rabbitmq_top: Missing dependencies: [amqp_client]"));
+}
+
 TEST_CASE("a container that comes back under another host name has lost sight of its data")
 {
     Logs logs;

@@ -474,6 +474,21 @@ TEST_CASE("a change of behaviour is named with the queues that meet it", "[maint
     CHECK(std::ranges::count(upgrade.steps.at(0).findings, "UPGRADE-X-DEATH", &audit::Finding::code) == 0);
 }
 
+TEST_CASE("quorum queues are named where priorities or metrics change", "[maintenance]")
+{
+    auto facts = upgrade_facts("3.13.7", {4, 0});
+    std::vector queues{test::audited_queue("plain", "quorum"), test::audited_queue("ranked", "quorum"),
+                       test::audited_queue("classic", "classic")};
+    queues[1].arguments["x-max-priority"] = queues[2].arguments["x-max-priority"] = "5";
+    facts.queues = queues;
+    auto const findings = upgrade_of(facts, version("4.2")).steps.at(0).findings;
+    CHECK(finding(findings, "UPGRADE-METRICS").count == 2);
+    REQUIRE(finding(findings, "UPGRADE-PRIORITIES").objects.size() == 1);
+    CHECK_THAT(finding(findings, "UPGRADE-PRIORITIES").objects.front(), Contains("ranked"));
+    CHECK(std::ranges::count(upgrade_of(facts, version("4.1")).steps.at(0).findings, "UPGRADE-METRICS",
+                             &audit::Finding::code) == 0);
+}
+
 TEST_CASE("a finding of the upgrade check names five objects, and counts all", "[maintenance]")
 {
     auto facts = upgrade_facts("3.13.7", {4, 0});
