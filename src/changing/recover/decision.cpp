@@ -66,7 +66,7 @@ Decision whole(Facts const& facts, Wanted const& wanted)
         }
         if (auto const missing = facts.missing(down); !missing.empty()) {
             return Stuck{missing,
-                         fmt::format("not running for {}, and not among the nodes given", node->name),
+                         fmt::format("{} reports this node as down, and --node does not name it", node->name),
                          "Name all nodes of the cluster (--node), and try again.\nIf it is lost for good, remove it "
                          "from the cluster:",
                          {{node->name, Words{"rabbitmqctl", "forget_cluster_node", missing}}}};

@@ -38,7 +38,7 @@ ExtraBcc::ExtraBcc(Site& site, HostsOf const& hosts_of) : m_site(site), m_hosts(
         }
     }
     throw base::Error(base::ExitCode::unavailable, "extra_bcc needs rabbitmqctl on the host of a node: " + failure,
-                      "Put the way to the hosts into the site's context: see the runner options in rmqha(1).");
+                      "Set ssh or container access in the site's context: see NODE HOSTS in rmqha(1).");
 }
 
 std::string ExtraBcc::evaluate(erlang::Script script, std::vector<std::string> const& arguments)
