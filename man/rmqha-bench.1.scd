@@ -211,12 +211,10 @@ broker grow for some minutes before they level off.
 
 With *--fault*, it injects faults into random nodes, one at a time, as *rmqha failover drill* does, and repairs each
 node afterwards. It asks first, unless the cluster was created by *rmqha cluster up*. No fault is injected while a
-node is already down. If that node does not come back, no further faults are injected, and the exit code is 3. If the
-load ends before the first fault, the run fails.
+node is already down. If that node does not come back, no further faults are injected. If the load ends before the first fault, the run fails.
 
-Faults go only to nodes where they cost no messages of other clients, unless you *--accept* that: see *OTHER CLIENTS'
-MESSAGES* in *rmqha*(1). If there is no such node at the start, the exit code is 1. If there is none later, no further
-faults are injected, and the exit code is 3.
+Faults go only to nodes where they cost no messages of other clients: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1). If
+there is no such node later in the run, no further faults are injected.
 
 The last fault is repaired before the remaining messages are read and counted. After Ctrl-C, rmqha still waits for
 this repair, which can take minutes. A second Ctrl-C leaves the node broken, and prints its name.
@@ -230,7 +228,7 @@ The load has the same options as *run*, but lasts 10 minutes by default.
 	@help.
 
 *--fault-hold* _DURATION_
-	@help. A pause lasts at most 30s, because the other nodes would otherwise consider the node down.
+	@help. A pause lasts at most 30s, as in a drill.
 
 *--accept* _KEY_
 	@help.
@@ -450,10 +448,6 @@ Keep a steady load during a rolling restart, and check that nothing is lost:
 Break a node every minute for an hour, and check that nothing is lost:
 
 	*rmqha bench stress --fault all -d 1h --rate 2000 --assert lost==0*
-
-Share a load among three hosts that each run *rmqha bench agent*:
-
-	*rmqha bench run --agents 3 -x 12 -y 12 --queues 12*
 
 Measure the cost of ten thousand connections, and how long they take to come back after a node failure:
 

@@ -76,9 +76,7 @@ The broker requeues all unacknowledged messages, so work that was in progress ma
 counts as a delivery, and a message that is at its delivery limit is dead-lettered or dropped. Most clients reconnect by
 themselves.
 
-The broker deletes the exclusive queues of a connection, and an auto-delete queue when its last consumer goes. *close*
-names these queues, and closes nothing if one of them holds messages, or if held messages can be at their delivery
-limit: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1). Only the node of a connection reports it as the owner of a queue; if
+*close* names the exclusive and auto-delete queues that would go, and closes nothing if that would lose messages: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1). Only the node of a connection reports it as the owner of a queue; if
 that node cannot be asked, the queue "may" be deleted.
 
 *--force*

@@ -59,16 +59,16 @@ in *rmqha*(1). With *--dry-run*, they show the commands instead. While they wait
 progress line, otherwise in a note on stderr at least once a minute.
 
 If one of these commands is interrupted, run it again: it finds out from the nodes where it stopped, and continues.
-Add *--resume* if the command must only continue and never start a new run, as in a script that retries. *--resume*
-looks for the interrupted run in this user's *rmqha failover history*, which also shows what was done. If a node does
+*--resume* looks for the interrupted run in this user's *rmqha failover history*, which also shows what was done. If a node does
 not come back, use *rmqha failover recover*.
 
 *join*, *forget*, *rolling-restart* and *rolling-upgrade* end by comparing the queues with those before the first step:
 see *QUEUES BEFORE AND AFTER* in *rmqha-failover*(1). If *join* or *form* finds a member that has lost its data, the
 cluster forgets it first. The command names the queues that only this node had, asks, and declares them again.
 
-The guide _/usr/share/doc/rmqha/cluster-lifecycle.md_ takes a cluster from new hosts through maintenance to its
-removal, step by step. _upgrading.md_, in the same directory, takes one from RabbitMQ 3.12 to 4.3.
+Give a _NODE_ by its name (rabbit@rabbit2, or rabbit2) or its host. In a local cluster, its number is enough.
+
+The guides are _cluster-lifecycle.md_ and _upgrading.md_ in _/usr/share/doc/rmqha_.
 
 # COMMANDS
 
@@ -168,9 +168,6 @@ version. If no server of that series is installed any more, *restart* does not s
 
 These commands warn of the messages that they lose, but do not ask.
 
-_NODE..._
-	Node: 2, rabbit2 or rabbit2@localhost; repeat for more.
-
 *--name* _NAME_
 	@help.
 
@@ -182,14 +179,9 @@ _NODE..._
 
 ## ctl
 
-Runs *rabbitmqctl* or another RabbitMQ tool on a node of a local cluster. The tool uses the terminal, input and
+Runs *rabbitmqctl* or another RabbitMQ tool on a node of a local cluster, by default the first. Give the tool and its
+arguments after "--". It uses the terminal, input and
 output of this command, and has no time limit unless *--deadline* is given.
-
-_NODE_
-	Node: 2, rabbit2 or rabbit2@localhost (default: the first).
-
-_TOOL..._
-	Tool and its arguments, after "--".
 
 *--name* _NAME_
 	@help.
@@ -333,9 +325,6 @@ image or a manifest.
 What a node holds shows only once it runs. If nodes are stopped, *--dry-run* shows the steps up to their start, and
 says that more will follow.
 
-_FILE_
-	Description of the cluster: nodes, plugins and settings (TOML).
-
 *--discard-data*
 	Delete the data of nodes that join. The command lists the data and asks first.
 
@@ -455,9 +444,6 @@ With Khepri, if the second node of a cluster dies while joining, the first loses
 declared. Run *join* or *form* again. If the second node's log shows the unfinished join, rmqha lets the first node
 continue alone, moves the second node's data directory aside, and repeats the join.
 
-_NODE_
-	Node to add: rabbit@rabbit4, or its host. In a local cluster, its number is enough.
-
 *--to* _NODE_
 	@help.
 
@@ -492,9 +478,6 @@ failover can-stop*. Replicas on a node that is down count too, because the node 
 cluster has too few members left for a majority, the command always refuses and says how to continue, because the
 broker would report success without changing anything. If a majority is lost for good, use
 *rmqha failover recover --lost*.
-
-_NODE_
-	Node to remove: rabbit@rabbit4, or its host. In a local cluster, its number is enough.
 
 *--force*
 	@help.
@@ -649,9 +632,6 @@ fails in maintenance mode.
 *drain* and *revive* exit with 69 while the same user on this host is running another command that changes the nodes,
 such as *rolling-restart*, *join* or *rmqha failover recover*. This does not apply to *--dry-run*.
 
-_NODE_
-	Node: rabbit2, rabbit@rabbit2, or its address. In a local cluster, its number is enough.
-
 *--wait* _DURATION_
 	@help.
 
@@ -662,9 +642,6 @@ _NODE_
 
 Ends a node's maintenance mode, and waits until it accepts clients. Leaders do not return by themselves:
 *rmqha queue rebalance* spreads them.
-
-_NODE_
-	Node: rabbit2, rabbit@rabbit2, or its address. In a local cluster, its number is enough.
 
 *--wait* _DURATION_
 	@help.
@@ -686,7 +663,7 @@ them is down. Then it rebalances queue leaders; those of mirrored queues up to t
 continue, and exits with 1. Run it again within a day to continue: nodes that have been restarted since the first run
 began are named, and not restarted again. A run that touched no node leaves nothing to continue.
 *--dry-run* shows the plan, and which nodes the cluster could not spare now. The
-context or *--node* must name all nodes of the cluster. *rmqha failover history* shows the progress.
+context or *--node* must name all nodes of the cluster.
 
 The command does not begin if a quorum queue or stream with fewer than three members bars one of the nodes. Before it
 asks, it warns of queues without a replica, which are unavailable while their node is stopped, and of all messages that
@@ -696,7 +673,7 @@ _startup\_log_, _startup\_err_, _rabbitmq-server.log_ and _rabbitmq-server.error
 systemd's journal.
 
 A pod whose preStop hook drains the node is only deleted, because such a hook never ends on a node that was drained
-before. The command refuses to begin if a container or pod would lose its data when it stops.
+before.
 
 *--only* _NODE_
 	@help.
@@ -787,7 +764,8 @@ _~/.local/state/rmqha/clusters/NAME/_
 *3*
 	*down --all*: some clusters could not be removed; the messages say why. *status* _FILE_, *upgrade-check*: not
 	everything is known. *join*: some queues did not get a member. *drain*: something is left on the node, or not
-	everything is known. *rolling-restart*, *rolling-upgrade*: the leaders were not rebalanced. These two, *join* and
+	everything is known. *rolling-upgrade*: its checks could not be completed. *rolling-restart*, *rolling-upgrade*: the
+	leaders were not rebalanced. These two, *join* and
 	*forget*: a queue is missing, is down, or has fewer replicas than before.
 
 *64*
@@ -818,32 +796,8 @@ Start five nodes with streams:
 
 	*rmqha cluster up --name five --nodes 5 --plugins rabbitmq\_stream*
 
-Start one node with TLS, and log in with a certificate (*up* shows the AMQPS port):
-
-	*rmqha cluster up --name secure --nodes 1 --tls*
-
 	*cd ~/.local/state/rmqha/clusters/secure/tls*++
 *rmqha connect --node localhost:PORT --tls --cacert ca.pem --cert client.pem --key client-key.pem*
-
-Show the cluster as its first node sees it:
-
-	*rmqha cluster ctl -- rabbitmqctl cluster\_status*
-
-Stop RabbitMQ on rabbit2, but not Erlang:
-
-	*rmqha cluster ctl 2 -- rabbitmqctl stop\_app*
-
-Write the files for three hosts, for Kubernetes with a node in each zone, or for this host:
-
-	*rmqha cluster init systemd rabbit1 rabbit2 rabbit3*
-
-	*rmqha cluster init kubernetes --zones eu-1a,eu-1b,eu-1c*
-
-	*rmqha cluster init compose --name dev*
-
-Create certificates for three nodes, also valid for their load balancer:
-
-	*rmqha cluster tls init rabbit1 rabbit2 rabbit3 --also mq.example.com*
 
 Check whether a node can join, and show the commands; then add it:
 

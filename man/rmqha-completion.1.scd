@@ -35,10 +35,6 @@ Enable completion in every new zsh:
 
 	*rmqha completion zsh > "${fpath[1]}/\_rmqha"*
 
-Enable completion in fish:
-
-	*rmqha completion fish > ~/.config/fish/completions/rmqha.fish*
-
 # SEE ALSO
 
 *rmqha*(1)

@@ -16,8 +16,7 @@ next one is tried, as with every command; *--verbose* shows such failures.
 
 *--all* tries all nodes at once. A node that does not answer only delays its own row.
 
-*--count* shows how connections are spread over the nodes. The round-robin position and the quarantine of
-failed nodes are kept between calls.
+*--count* shows how connections are spread over the nodes. See *STRATEGIES* in *rmqha*(1).
 
 *--pool* opens a number of connections, keeps them open with heartbeats, and replaces lost ones. To replace a
 connection, it tries the nodes in the order of the strategy, for *--connection-attempts* rounds (0: forever), with
@@ -74,14 +73,6 @@ Show which node the strategy chooses:
 Show each node's answer:
 
 	*rmqha connect --all*
-
-Show how a strategy spreads connections:
-
-	*rmqha connect --strategy weighted\_round\_robin --count 160*
-
-Watch connections during maintenance:
-
-	*rmqha connect --pool 30 --hold 10m*
 
 Pass a node that answers to another tool:
 

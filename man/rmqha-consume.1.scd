@@ -41,10 +41,7 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 	without a message. Until then, other consumers do not get them; afterwards, they are marked as redelivered.
 	Peeking does not delete an auto-delete queue.
 
-	Before RabbitMQ 4.3, a quorum queue counts each peek as a failed delivery, and drops or dead-letters a message
-	that exceeds the delivery limit (default 20 from RabbitMQ 4.0 on). rmqha therefore reads nothing and exits with 1
-	if the limit is below 10, or if an earlier run found messages close to the limit: see *copy* in *rmqha-queue*(1).
-	A message that the queue drops is kept in a file, and the exit code is 3: see *SAFETY COPIES* there.
+	A quorum queue may count a peek as a failed delivery: see *DELIVERY LIMITS* in *rmqha-queue*(1).
 	The order of a quorum queue may change if you read only some of its messages, or more than 65,535.
 
 *-e*, *--exchange* _NAME_
@@ -140,7 +137,7 @@ begin with MESSAGE_ are removed.
 failure up to a minute; a success resets it. Other messages are processed meanwhile, until 100 messages are waiting to
 be requeued. To requeue, rmqha subscribes again; on a queue with *x-single-active-consumer*, this makes the next
 consumer the active one. With *--exclusive*, processing pauses as soon as *--prefetch* messages are waiting, so set
-*--prefetch* higher than *--parallel*. Check the queue's delivery limit: see *--peek*.
+*--prefetch* higher than *--parallel*. Each requeue counts towards the queue's delivery limit.
 
 *Interrupts.* When rmqha is interrupted, it starts no more commands. Running commands have 5 seconds to finish
 and have their messages acknowledged. Then they get SIGTERM, and a second later SIGKILL, and their messages
@@ -190,8 +187,8 @@ The queue holds 10,000 messages or 256 MiB, and then drops the oldest, so publis
 happens, or the connection is lost, rmqha says so, and exits with 3.
 
 Without *--binding-key*, it shows every message. For a direct exchange, it shows those that match a binding which
-existed at its start. For one with bindings and an alternate exchange, it shows those that match its bindings, which it reads again
-every second.
+existed at its start. If the exchange has both bindings and an alternate exchange, it shows only the messages that match a
+binding, and reads the bindings again every second.
 
 A message that only the temporary queue matches counts as routed. It is not returned to a publisher that has set
 _mandatory_, and rmqha warns of this. Nor does it go to an alternate exchange. That can happen whenever another binding
@@ -282,22 +279,6 @@ Print messages as they arrive:
 Read one message, or exit with 1:
 
 	*rmqha consume jobs -c 1 --idle-timeout 5s*
-
-Show the messages and leave them in the queue:
-
-	*rmqha consume jobs --peek --format ndjson*
-
-Drain a queue into a file:
-
-	*rmqha consume jobs --idle-timeout 2s > drained.txt*
-
-Read a stream from an hour ago:
-
-	*rmqha consume events --offset 1h --format ndjson*
-
-Run a worker for each message, four at a time:
-
-	*rmqha consume jobs --parallel 4 --on-failure requeue -- ./work*
 
 # SEE ALSO
 

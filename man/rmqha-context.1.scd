@@ -135,14 +135,6 @@ Change a threshold:
 
 	*rmqha context set prod thresholds.memory\_usage\_max=70*
 
-Go back to the default vhost:
-
-	*rmqha context set prod vhost=*
-
-Read the settings in a script:
-
-	*rmqha context show prod --format json*
-
 # SEE ALSO
 
 *rmqha*(1), *rmqha-cluster*(1)

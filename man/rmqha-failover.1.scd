@@ -33,10 +33,9 @@ rmqha-failover - detect failed nodes, route traffic around them, recover them, a
 
 If a node is down now, follow the guide _/usr/share/doc/rmqha/incidents.md_.
 
-These commands query all nodes at once, each over AMQP, its management API and its metrics, and also use what the
-nodes report about each other. A node that is down, frozen or cut off only affects its own row.
+These commands query the nodes as *rmqha-monitor*(1) does, and also use what the nodes report about each other.
 
-The user needs the tag _monitoring_. *can-stop* must also see the queues of all vhosts, which requires a permission in
+*can-stop* must see the queues of all vhosts, which requires a permission in
 each vhost; an empty permission is enough.
 
 Give a _NODE_ by its Erlang name, or by its address as configured (host:port). The part before or after the _@_, or
@@ -105,7 +104,7 @@ Checks whether nodes can be stopped now, all of them together. Without a _NODE_,
 own.
 
 The answer is yes unless there is an objection. CRITICAL means that the node must not be stopped. UNKNOWN means that
-something could not be checked. Other objections are for information. Each objection has a code and says what to do.
+something could not be checked. Other objections are warnings. Each objection has a code and says what to do.
 
 A replica counts if it is online or synchronised, and its node is running and is not one of those to be stopped. Nodes
 in maintenance do not count, because they may stop at any moment. RabbitMQ up to 3.12 does not report maintenance, so
@@ -124,21 +123,20 @@ either if they have crashed on a running node, or are non-voters.
 
 *STOP-QUEUE-OFFLINE*
 	An unreplicated durable queue is on the node: it is unavailable until the node is back, and keeps its persistent
-	messages. This is a warning; with *--strict*, the answer is no.
+	messages. A warning unless *--strict*.
 
 *STOP-QUEUE-DELETED*
-	A transient queue is on the node: it is deleted with its messages. This is a warning; with *--strict*, the answer
-	is no.
+	A transient queue is on the node: it is deleted with its messages. A warning unless *--strict*.
 
 *STOP-MESSAGES-TRANSIENT*, *STOP-MESSAGES-UNSYNCHRONISED*, *STOP-MESSAGES-UNROUTABLE*
 	A classic queue would lose messages: those that are not persistent; all, because no synchronised mirror is left; or,
-	without their publisher noticing, those that are published while it is unavailable. See *OTHER CLIENTS' MESSAGES* in *rmqha*(1). These
-	are warnings; with *--strict*, the answer is no. The broker does not count the publishers of AMQP 1.0, MQTT and STOMP. In a
+	without their publisher noticing, those that are published while it is unavailable. See *OTHER CLIENTS' MESSAGES* in *rmqha*(1). Warnings
+	unless *--strict*. The broker does not count the publishers of AMQP 1.0, MQTT and STOMP. In a
 	vhost with such clients, the last code also names a queue that gets more than was counted, or that such a client consumes.
 
 *STOP-MESSAGES-DELAYED*
-	Messages wait on the node in a delayed exchange, and come late if they are due while it is down. A warning; with
-	*--strict*, the answer is no.
+	Messages wait on the node in a delayed exchange, and come late if they are due while it is down. A warning unless
+	*--strict*.
 
 *STOP-MESSAGES-UNCONFIRMED*
 	Only for a kill, so only among the losses of a drill: a classic queue may not have written the messages that it has
@@ -257,10 +255,8 @@ requires the tag _administrator_; otherwise use *--no-rebalance*. To see whether
 user needs that tag or a permission in each vhost. During a memory or disk alarm, the controller needs the management
 API, and so the tag _management_ or a higher one.
 
-*Password changes.* A password file or command is read again after a refusal; until the login works, the controllers
-report that access is denied on all nodes. If a controller loses its connection, and its login is then refused for 15
-seconds without any node accepting it, the controller exits with 77. The installed service then restarts with the new
-password. Controllers connect to any node that accepts them, whatever the *--strategy*.
+*Password changes.* See *PASSWORDS* in *rmqha*(1). If a controller loses its connection, and its login is then refused for 15
+seconds without any node accepting it, the controller exits with 77. Controllers connect to any node that accepts them, whatever the *--strategy*.
 
 *Output.* Events are recorded in the history, and written to standard error. With *--format* _json_ or _ndjson_, they
 are written to standard output instead, as lines of JSON. If standard output cannot be written, as on a full disk,
@@ -354,11 +350,9 @@ consumer through each node, breaks a node, repairs it, and then accounts for eve
 The cluster is repaired before the drill ends, even if it fails, is interrupted, or its terminal is closed. This can
 take minutes. After a second SIGINT or SIGTERM, the drill exits at once and lists what it leaves behind.
 
-The drill leaves other clients' messages alone: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1). With *--on* _leader_,
-_follower_ or _random_, it takes a node where the fault costs nothing. If the fault would lose messages on every node
-that it may take, the drill exits with 1, and names the queues and the key for *--accept*. It checks this before it
-asks, and again right before each fault. Queues that are only unavailable during the fault are named, but are no reason
-to refuse. *--exec* is judged as a kill, and a pause with a *--hold* of more than 30 seconds as a partition.
+The drill leaves other clients' messages alone: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1). It chooses a harmless node
+with *--on* _leader_, _follower_ or _random_, and checks before it asks and again right before each fault. Queues that are
+only unavailable during the fault are named, but are no reason to refuse. *--exec* is judged as a kill, and a pause with a *--hold* of more than 30 seconds as a partition.
 
 No fault is injected if a node is already down. Before it asks for confirmation, and before each round, the drill
 waits up to 30 seconds for all nodes to run and see each other. If they do not, it exits with 69.
@@ -497,9 +491,8 @@ stays missing, or a critical finding about nodes, partitions, alarms, listeners,
 reported after a minute, and the exit code is 1. So is a certificate that clients reject, and a login of the context
 that the nodes refuse. Other findings are shown as warnings; the cluster then "needs no recovery", but is not called healthy.
 
-Name all nodes of the cluster, in the context or by *--node*. If another member is still down at the end, or a memory
-or disk alarm blocks publishers, the command reports the problem and exits with 1. With *--cluster*, it also does so
-if a node is in maintenance; it does not revive that node, because the maintenance may be intended. These are the
+Name all nodes of the cluster, in the context or by *--node*. With *--cluster*, a node in maintenance also
+ends in exit code 1; *recover* does not revive that node, because the maintenance may be intended. These are the
 possible steps:
 
 *start*, *resume*, *restart*
@@ -732,8 +725,8 @@ printed. rmqha also checks the current state of each node, unless *--until* is i
 "No incident" means that all logs were read and cover the time, that all nodes are running, and that none reports an alarm. If any of that could not be
 seen, the summary begins with "not known", and the exit code is 3.
 
-For a container or pod, its output is read. On Kubernetes this includes the pod's previous container, but no earlier
-ones; rmqha warns when there were more, and when the output begins after *--since*.
+Kubernetes keeps the output of a pod's previous container, but of no earlier one; rmqha warns when there were more,
+and when the output begins after *--since*.
 
 A _LOG_ is a file, a pipe, or - for standard input, in any of these forms:
 
@@ -942,9 +935,7 @@ cannot tell what a crash or an old snapshot has cost a classic queue.
 
 # SEVERAL CONTROLLERS
 
-This section describes how the controllers of *run* elect the active one, and how long a takeover takes.
-
-All controllers consume from the quorum queue _rmqha.failover_ (in the vhost of *--vhost*; declared if needed), which
+All controllers of *run* consume from the quorum queue _rmqha.failover_ (in the vhost of *--vhost*; declared if needed), which
 has a single active consumer. The controller that holds the token message in this queue is the active one. Before each
 action, it records the action in the token, and waits until a majority of the queue's members has confirmed the token
 and it has been delivered back. So each failure is handled once, even if the active controller is killed, cut off, or
@@ -994,9 +985,6 @@ leader.
 	begins after *--since*, or the state of a node is not known. *drill*: some messages
 	were neither received nor seen to be lost. *recover*: a queue is missing, or the leaders were not rebalanced.
 
-*64*
-	Wrong usage, or confirmation is needed but there is no terminal and no *--yes*.
-
 *65*
 	*can-stop*, *recover*, *drill --on*: no such node, or several nodes of that name. *can-stop*: no such
 	*--environment* file. *drill*: this broker does not support queues of that type. *diagnose*: all logs are missing,
@@ -1011,10 +999,6 @@ leader.
 	*detect*, *can-stop*: no node answered in time. *drill*: some publishers got no confirms before the fault was
 	injected, or the *--deadline* passed. *diagnose*: a log from a pipe did not end by the *--deadline* (default:
 	none).
-
-*77*
-	*detect*, *can-stop*: access denied on all nodes. *run*: access denied on all nodes, so it cannot take part in the
-	election.
 
 *129*, *130*, *143*
 	*drill*: interrupted; the cluster was repaired, unless it was interrupted twice.
@@ -1062,20 +1046,7 @@ Go on with the one node that is left of three, and see first what that costs:
 
 	*rmqha failover recover --lost rabbit2 rabbit3*
 
-Show what a controller would do, until it is stopped:
-
-	*rmqha failover run --dry-run*
-
-Move traffic away from failed nodes; HAProxy's configuration needs _stats socket /run/haproxy/admin.sock mode
-600 level admin_:
-
-	*rmqha failover run --haproxy /run/haproxy/admin.sock*
-
 Run the controller as a service, with the installed unit: *systemctl enable --now rmqha-failover*.
-
-Kill the node that leads a quorum queue, in a cluster created by *rmqha cluster up*:
-
-	*rmqha failover drill*
 
 Use every fault several times, with a limit:
 

@@ -19,19 +19,15 @@ rmqha-monitor - check the health of a cluster
 
 # DESCRIPTION
 
-To find out how a cluster is doing, start with *status*. *HOW IS MY CLUSTER?* in *rmqha*(1) says when to use *check*,
-*audit*, *rmqha cluster status* or *rmqha failover detect* instead. The guide _/usr/share/doc/rmqha/monitoring.md_
-shows how to set up monitoring.
+Start with *status*; see *HOW IS MY CLUSTER?* in *rmqha*(1), and the guide _/usr/share/doc/rmqha/monitoring.md_.
 
 These commands query all nodes at once, each over AMQP, its management API and its metrics. A node that is down,
 frozen or cut off only affects its own row: the answer comes within the deadline (*--deadline*; by default 10s plus
 one millisecond per queue). Anything that could not be determined is reported as unknown, never as healthy.
 
-The user needs the tag _monitoring_ and a permission in each vhost. Without the permission, the queues of that
+To see the whole cluster, the user needs the tag _monitoring_ and a permission in each vhost.
+Without the permission, the queues of that
 vhost are hidden, and checks about queues are UNKNOWN at best.
-
-Thresholds come from the options below or, failing that, from environment variables or the context in the
-configuration file: see *rmqha*(1).
 
 # FINDINGS
 
@@ -347,7 +343,7 @@ so these are what is left over, and the figures say "at least". Fewer than five,
 unseen. Losses are not counted while a node is down, nor while a consumer uses AMQP 1.0 or MQTT, or is a local shovel; what
 such a consumer has taken before it left is not accounted for.
 
-Only what no healthy workload looks like is a finding. Expiry, overflow, rejections, some unroutable messages and a growing
+A symptom is a finding only if no healthy workload shows it. Expiry, overflow, rejections, some unroutable messages and a growing
 number of held ones may be intended, so they are *notes*: they have no code, cost no points and change no exit code. JSON has them under _observations_.
 
 CONSUMER-STUCK, STREAM-LAG and most of LINK-STALLED compare counters over time. *watch*, *serve* and
@@ -443,8 +439,7 @@ in the last minute, and what was not checked; JSON has that list as _not\_checke
 
 ## check
 
-For Nagios and cron. It always exits with 0 OK, 1 WARNING, 2 CRITICAL or 3 UNKNOWN, even after wrong usage or
-configuration errors, and finishes within 9s (*--deadline*). Anything that could not be checked is UNKNOWN, never OK.
+For Nagios and cron. It has the exit codes of Nagios, and finishes within 9s (*--deadline*).
 
 _CHECK_ is one or more topics or codes from *FINDINGS* (default: all but _end-to-end_ and _logs_). Queues are queried only if a check
 needs them. After an OK, the last line names what was skipped, if anything.
@@ -646,7 +641,7 @@ Maintenance is remembered only while *serve* runs. If a node was revived while *
 first query, HAProxy keeps the server drained. Then run _set server BACKEND/SERVER state ready_ on HAProxy's admin
 socket.
 
-SIGTERM, SIGINT and SIGHUP stop *serve* with exit code 0. It logs to standard error when the cluster becomes
+*serve* logs to standard error when the cluster becomes
 unreachable, and when it is reachable again.
 
 ## Probes and thresholds of status, check, watch and serve
@@ -968,7 +963,7 @@ Memory and descriptor findings of *status* and *check* name the same first cause
 The causes are _backlog_, _unacknowledged_, _connections_, _queues_, _write-ahead-log_ (up to RabbitMQ 4.0) and _binaries_. Their sizes are
 estimates: the request that would show who owns binaries can take down a node that is short of memory, so it is never sent.
 Nor are more than 20,000 queues or connections listed. The disk use of a queue is the size of its bodies, and that of a
-stream assumes segments of 500 MB. It needs only the management API, and the tag monitoring.
+stream assumes segments of 500 MB. It needs only the management API.
 
 *--limit* _N_
 	@help.
@@ -1034,13 +1029,13 @@ with a warning.
 # EXIT STATUS
 
 *check*
-	0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN; never any other code.
+	0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN; never any other code, even after wrong usage.
 
 *watch*
 	0 after q; 64 without a terminal; 129, 130 and 143 after SIGHUP, SIGINT and SIGTERM.
 
 *serve*
-	0 when stopped; 69 if it cannot listen; 78 if a certificate, key or token is invalid.
+	0 after SIGTERM, SIGINT or SIGHUP; 69 if it cannot listen; 78 if a certificate, key or token is invalid.
 
 All others:
 
@@ -1057,15 +1052,6 @@ All others:
 
 *65*
 	A file given to *diff* or *--environment* is missing, empty or damaged.
-
-*69*
-	No node could be reached.
-
-*75*
-	No node answered in time.
-
-*77*
-	Access denied on all nodes.
 
 Other exit codes, and the options common to all commands, are described in *rmqha*(1).
 

@@ -94,11 +94,7 @@ rmqha also asks if dead letters would no longer reach a queue while messages wai
 a message TTL or no consumers, or in a delay queue before it. And any change to the policy of a federated exchange
 restarts its links: see *restart* in *rmqha-setup*(1).
 
-rmqha warns about two settings. _dead-letter-strategy=at-least-once_ has no effect without _overflow=reject-publish_
-and a _dead-letter-exchange_. _overflow=reject-publish-dlx_ acts like _drop-head_ on quorum queues.
-
-_PATTERN_
-	Regular expression for queue names.
+*set* also warns of POLICY-OVERFLOW and POLICY-AT-LEAST-ONCE: see *lint*.
 
 _KEY=VALUE_
 	Keys of the definition: _max-length=1000_, _overflow=reject-publish_.
@@ -271,7 +267,8 @@ Shows what a file would change: for each queue, the policy before and after and 
 which messages would be dropped. If several policies share the highest priority, it shows the effect of each.
 
 It exits with 1 if there is something to change, with 65 if the broker's version does not know a key or an
-*apply_to*, and with 3 if the file names a vhost that does not exist; the rest is still planned.
+*apply_to*, and with 3 if the file names a vhost that does not exist; the rest is still planned. If none of its vhosts
+exists, it exits with 65.
 
 If the file has *vhosts* patterns or names a vhost without policies, a hung node can delay the other nodes' answers by
 up to a minute. In that case allow more time, for example *--deadline* 2m.
@@ -404,22 +401,6 @@ Show which queues would change, and how:
 Limit all queues of the vhost to 1 GB, whatever their policies say:
 
 	*rmqha policy set cap '' max-length-bytes=1000000000 --operator*
-
-Keep two replicas of each queue whose name begins with "ha.":
-
-	*rmqha policy set-ha ha '^ha\\.' --mode exactly --params 2 --sync-mode automatic*
-
-Find out why a queue behaves as it does:
-
-	*rmqha policy explain orders*
-
-Make the vhosts match a file exactly:
-
-	*rmqha policy apply policies.toml --prune --yes*
-
-List all policies of the cluster, one JSON object per line:
-
-	*rmqha policy list --all-vhosts --format ndjson*
 
 # SEE ALSO
 

@@ -13,9 +13,8 @@ rmqha-publish - publish messages and wait until the broker has confirmed each on
 Publishes messages from the argument, a file or standard input. A message counts as published once the broker
 has confirmed it. Up to *--window* messages can be unconfirmed at a time.
 
-If the connection is lost, the strategy chooses another node, and all unconfirmed messages are sent again. A
-message may then arrive twice, but is not lost. To recognise duplicates, each message has a message ID and a
-header _x-rmqha-seq_, unless *--no-ids* is given.
+To recognise duplicates, each message has a message ID and a header _x-rmqha-seq_, unless *--no-ids* is given: see
+*GUARANTEES*.
 
 The broker returns messages that no queue receives. These count as failed, unless *--no-mandatory* is given. A
 summary shows how many messages were confirmed, resent, returned, refused, not sent and possibly duplicated.
@@ -174,9 +173,8 @@ and }}. With *--ndjson*, the routing key of an envelope is used unchanged.
 
 # GUARANTEES
 
-*At least once.* A message counts as confirmed only when the broker has said so. Messages in flight when a connection,
-channel or node is lost are sent again. Messages that are never confirmed are counted, and the exit code is then not
-0. *--no-confirm* gives up all of this. With *--no-mandatory*, a message that no queue receives counts as confirmed.
+*At least once.* Messages in flight when a connection, channel or node is lost are sent again, through the node that
+the strategy chooses. Messages that are never confirmed are counted, and the command then fails. *--no-confirm* gives up all of this.
 
 *Duplicates* occur when a message arrived but its confirm was lost, and when a message is sent again after a nack. If
 an exchange feeds several queues and one of them refuses the message, the other queues receive it again on every
@@ -259,22 +257,6 @@ Publish one message to the queue jobs:
 Publish each line as a message:
 
 	*rmqha publish -r jobs --lines < jobs.txt*
-
-Publish a file with a header to an exchange:
-
-	*rmqha publish -e events -r user.new -H tries:int=1 -f user.json*
-
-Publish messages saved by *consume --format ndjson*, and keep those that fail:
-
-	*rmqha publish --ndjson -f out.ndjson --failed failed.ndjson*
-
-Publish a large file, and run the same command again after a failure:
-
-	*rmqha publish -r jobs --lines -f jobs.txt --checkpoint jobs.checkpoint*
-
-Take the routing key from each line's JSON:
-
-	*rmqha publish -e events -r 'user.{country}' --lines < users.ndjson*
 
 # SEE ALSO
 

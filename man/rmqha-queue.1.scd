@@ -355,7 +355,7 @@ leaders are balanced or none has moved for 10 seconds. The broker may stop when 
 above its share; the result is then "nearly balanced". If it stops earlier, the exit code is 3. Nodes that are down or in
 maintenance mode are left out.
 
-The user needs the tag administrator. For *--dry-run*, permission to see all queues is enough.
+For *--dry-run*, the tag administrator is not needed: permission to see all queues is enough.
 
 The command refuses while leaders are already moving, because the broker would silently ignore a second rebalance. It
 also refuses if a mirror is not synchronised, because RabbitMQ 3 might promote that mirror and lose the messages that
@@ -498,9 +498,6 @@ An auto-delete queue is read with basic.get, so that it is not deleted when rmqh
 API, every classic queue is read that way. A queue with a single active consumer delivers nothing to rmqha while it
 has other consumers; the exit code is then 3.
 
-_FROM_
-	Queue to take the messages from.
-
 _TO_
 	Queue to send them to. It must exist. With *--to-vhost* or *--to-context*, it defaults to the name of _FROM_.
 
@@ -547,7 +544,7 @@ _TO_
 *--verify*
 	Read the target queue afterwards, and check that it holds every message that was moved, unchanged apart from the
 	list above. The check is skipped, with a warning, if the target has consumers or is a stream. It is also skipped
-	if reading could exhaust the target's delivery limit (see *copy*): when that limit is low or unknown, or when the
+	if reading could exhaust the target's delivery limit: when that limit is low or unknown, or when the
 	target already held messages. A target that is too busy to deliver its messages is not verified either.
 
 *--follow*
@@ -558,20 +555,7 @@ _TO_
 Copies messages like *move*, with the same options except *--to-origin* and *--follow*, and leaves them in the
 source. A stream is copied from its beginning.
 
-All messages return to the source queue at the end, and are marked as redelivered.
-
-Before RabbitMQ 4.3, a quorum queue counts each return as a failed delivery, and drops or dead-letters a message that
-exceeds the delivery limit (default 20 from RabbitMQ 4.0 on). On those versions, *copy* takes these precautions:
-
-- It does not start if the limit is below 10.
-- It stops at a message that is within three deliveries of the limit. rmqha records this in its state directory, and
-  refuses to read the queue again. If the limit is unknown, a single earlier failed delivery is enough for this
-  record.
-
-*--accept delivery-limit* overrides these precautions, and a run that finds no such message removes the record. So do
-*delete*, and a *purge* that leaves no unacknowledged message. A
-message that is already at the limit is dropped as soon as it is read and returned: see *SAFETY COPIES*. From RabbitMQ 4.3 on, copying does not count towards the
-limit, but may delay the messages: see *inspect*.
+All messages return to the source queue at the end, and are marked as redelivered. That can count as a failed delivery, or delay them: see *DELIVERY LIMITS*.
 
 ## retry
 
@@ -627,14 +611,8 @@ Counts the messages of a queue or stream by origin, reason and age, and shows sa
 shows the 20 largest groups, JSON up to 1,000. Samples have the first 1,024 bytes of the body.
 
 *inspect* and *dump* read the messages that are ready at the start, and hold them until the end: consumers cannot get
-them meanwhile. Then the messages return to the queue, marked as redelivered. Before RabbitMQ 4.3, this counts towards
-the delivery limit of a quorum queue. rmqha says so before it reads, and *--dry-run* shows it. It refuses a limit below
-10, and a queue in which an earlier run found messages close to the limit, unless you add *--accept delivery-limit*. A
-message that is already at the limit is dropped or dead-lettered when it returns: see *SAFETY COPIES*.
-
-From RabbitMQ 4.3 on, a quorum queue with _delayed-retry-type_ _all_ or _returned_ withholds each returned message for its
-retry delay. If that can be longer than 10 seconds, every command that reads messages and leaves them in the queue
-refuses, unless you add *--accept delayed-retry*. This also applies to *copy*, and to *move* and *retry* with *--where*.
+them meanwhile. Then the messages return to the queue, marked as redelivered. That can count as a failed delivery, or delay them: see
+*DELIVERY LIMITS*.
 
 *--where* _CONDITION_
 	Only messages that meet this condition; see *CONDITIONS*.
@@ -660,7 +638,7 @@ refuses, unless you add *--accept delayed-retry*. This also applies to *copy*, a
 ## dump
 
 Copies the messages of a queue or stream into a compressed file, exact to the byte, and leaves them where they are.
-See *inspect* for what reading costs. The file is readable by its owner only, and is called _FILE_.part until it is
+They are read as by *inspect*. The file is readable by its owner only, and is called _FILE_.part until it is
 complete.
 
 *A queue in use has no point in time.* Messages that consumers hold or take are not in the file, nor are those that
@@ -786,7 +764,7 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 	*--to-context*, the plan assumes a new, empty cluster. Default: the version of this cluster, or of *--to-context*.
 
 *--delivery-limit* _N|unlimited_
-	@help. RabbitMQ 4 drops a message that was requeued more than 20 times. A queue is therefore ready only with one
+	@help. Because of the default limit of RabbitMQ 4, a queue is ready only with one
 	of these: this option, a limit set by policy, a dead-letter exchange that leads to a queue, or *--accept*
 	x-delivery-limit. A number becomes the argument x-delivery-limit, which clients that declare the quorum queue must
 	give too. For _unlimited_, the migration adds a policy, so that plain declarations work. On RabbitMQ 3 its limit is
@@ -903,10 +881,27 @@ messages only that often.
 - Messages in queues that stay classic are counted, and the exit code is 3 for them too. Those of a transient queue,
   as OpenStack has by default, are moved once its clients have declared it in the target.
 
+# DELIVERY LIMITS
+
+A quorum queue drops or dead-letters a message that is requeued once more than its delivery limit allows (20 by default
+from RabbitMQ 4.0 on). Before RabbitMQ 4.3, that includes each message that is read and left in the queue: by *copy*,
+*inspect*, *dump*, *--where* and *rmqha consume --peek*. On those versions:
+
+- *inspect* and *dump* say so before they read, and *--dry-run* shows it.
+- rmqha does not start if the limit is below 10.
+- If it finds a message within three deliveries of the limit, it records that in its state directory, and refuses to
+  read the queue again; *copy* also stops there. If the limit is unknown, one earlier failed delivery is enough.
+
+*--accept delivery-limit* overrides these precautions, and a run that finds no such message removes the record. So do
+*delete*, and a *purge* that leaves no unacknowledged message.
+
+From RabbitMQ 4.3 on, such reading does not count. But a queue with _delayed-retry-type_ _all_ or _returned_ withholds
+each returned message for its retry delay. If that can be longer than 10 seconds, these commands need
+*--accept delayed-retry*.
+
 # SAFETY COPIES
 
-A quorum queue drops or dead-letters a message that is requeued once more than its delivery limit allows (20 by
-default from RabbitMQ 4.0 on). How often a message has been delivered shows only when it is read. So before requeueing a
+How often a message has been delivered shows only when it is read. So before requeueing a
 message that is at its delivery limit, rmqha saves it to a dump file that only you can read, in
 _~/.local/state/rmqha/safety-copies_. If the limit is not known, it saves every message. All commands that may requeue do
 this, including *move*, *retry*, *--save* and *rmqha consume*.
@@ -991,26 +986,19 @@ Z:
 	*move*, *copy*: some messages could not be delivered, or the source queue is not empty at the end.
 	*retry*, *load*: some messages could not be delivered. *dump*: some could not be read.
 
-*64*
-	Wrong usage, or confirmation is needed but there is no terminal and no *--yes*.
-
 *65*
 	*declare*: the queue exists with other arguments, or the arguments are invalid. *sync*: this broker does not
 	support mirrored queues. *delete*: every deletion was refused, as by *--if-empty*. *load*: the file is damaged.
 	*dump*, *--save*: _FILE_.part is left from a run for other queues, or from another command.
 
 *69*
-	No node could be reached. *rebalance*: refused, because a mirror is not synchronised or leaders are already
+	*rebalance*: refused, because a mirror is not synchronised or leaders are already
 	moving. *migrate*: a queue could not be emptied. *delete*, *purge*: no answer came, and the result is not known.
 	*dump*, *--save*: the file could not be written, for example because its disk is full.
 
-*75*
-	The deadline passed.
-
 *77*
-	The user lacks a permission, or may not see the queues of the vhost (*rebalance*: of some vhost). All
-	commands except *declare*, *delete* and *purge* also need the tag monitoring, to know which nodes are
-	running.
+	The user lacks a permission, or may not see the queues of the vhost (*rebalance*: of some vhost). See
+	*RIGHTS* in *rmqha*(1).
 
 Other exit codes, and the options common to all commands, are described in *rmqha*(1).
 
@@ -1024,33 +1012,9 @@ Declare a stream:
 
 	*rmqha queue declare events --type stream --max-age 7d*
 
-Set any other argument:
-
-	*rmqha queue declare jobs --argument x-max-in-memory-length:int=0*
-
-List the queues that need attention:
-
-	*rmqha queue list --at-risk --all-vhosts*
-
 After a node restart, wait until all queues of the vhost are healthy, then spread the leaders:
 
 	*rmqha queue status --pattern . --wait healthy --deadline 5m && rmqha queue rebalance --yes*
-
-After replacing a node, add the missing members:
-
-	*rmqha queue repair --all --target 3 --yes*
-
-Find out which classic queues can become quorum queues:
-
-	*rmqha queue migrate --all --plan*
-
-Send dead letters back to the queues they came from:
-
-	*rmqha queue retry dead*
-
-Move the messages of a queue to another cluster, 500 per second:
-
-	*rmqha queue move orders --to-context new --rate 500*
 
 # SEE ALSO
 

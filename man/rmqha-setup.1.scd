@@ -89,8 +89,6 @@ _password\_variable_ or _password\_command_. On a terminal, rmqha asks for it wi
 user, for an existing one if you give no field, and with _password\_file=-_. For a URI with a password, or another
 secret, write _KEY=@FILE_, or _KEY=@-_ for standard input.
 
-Whoever creates a vhost gets all permissions in it, as in the management UI.
-
 A binding has no fields besides those that identify it, so *set* adds one, and leaves the others as they are.
 
 ## delete
@@ -129,9 +127,6 @@ reports it, with a key for *--accept*. New objects never need *--accept*.
 
 Some things are not possible: the type or the arguments of a queue cannot be changed, and shovels need a plugin.
 The plan lists these with a remedy, and still covers everything else.
-
-It exits with 0 if there is nothing to change, with 1 if there is, and with 3 if something is not possible or
-needs *--accept*.
 
 _FILE_
 	TOML or JSON, including definitions exported by RabbitMQ; _-_ for standard input. Several files count as one; if they
@@ -202,8 +197,7 @@ _~/.local/state/rmqha/setup_ until they have been restored. After a failure or a
 user on this machine restores them.
 
 If the broker refuses an object, apply reports it with the broker's reason and continues with the others. At the end
-it compares the cluster with the files again. It exits with 3 if something was refused, is not possible, or still
-differs. If the broker stops answering, run the same command again to apply the rest.
+it compares the cluster with the files again. If the broker stops answering, run the same command again to apply the rest.
 
 Whoever creates a vhost gets all permissions in it, unless the files give that user others.
 
@@ -238,8 +232,7 @@ _FILE_
 
 ## diff
 
-Compares two sets of definitions, and shows what only one has, and which values differ ("first -> second"). It exits with 0
-if they are the same, and with 1 if they differ. *--set*, *--set-file* and *--allow-unknown* work as for *plan*, and
+Compares two sets of definitions, and shows what only one has, and which values differ ("first -> second"). *--set*, *--set-file* and *--allow-unknown* work as for *plan*, and
 *--only-vhost* as for *export*.
 
 An object that exists on only one side is a difference. A field that a file leaves out takes the default for a new
@@ -410,7 +403,7 @@ name ends in neither .toml nor .json is recognised by its beginning.
 
 *3*
 	*plan*: something is not possible, or needs *--accept*. *apply*: something was refused, is not possible, or still
-	differs.
+	differs. *diff*: a part of one side could not be compared.
 
 *64*
 	Wrong usage. *restore*: the cluster is not empty. *diff*: an argument is neither a file nor a context.

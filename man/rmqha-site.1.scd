@@ -328,7 +328,7 @@ acknowledges newer ones. So a copy is deleted only in these cases:
 A queue that is never empty and often redelivers is therefore only trimmed with *--max-hold*. In a backlog, progress is measured
 against newer messages. So a backlog that nothing is added to keeps its copies until it is worked off, as does one with mixed
 priorities, or in a queue that rejects publishes when it is full. Since a message may be requeued behind the backlog, its copy
-stays about twice as long as it has waited. More than 2,000 copies of a queue are trimmed in steps of that size.
+stays about twice as long as it has waited.
 
 Copies also go when a queue is purged, or a classic queue loses its messages in a restart. The queue rmqha.site.anchor holds one message, which shows that a site still has its
 data: without it, nothing is trimmed.
@@ -346,9 +346,6 @@ data: without it, nothing is trimmed.
 *3*
 	Done in part; run the same command again. *plan*: something is not possible, or needs *--accept*. *remove*: the
 	standby does not answer, or extra_bcc could not be cleared. *switch*: also when it is finished, but the new site lacks a user.
-
-*64*
-	Wrong usage, or a question without a terminal and without *--yes*.
 
 *69*
 	A site does not answer, or another command is changing the pair.

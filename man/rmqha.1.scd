@@ -353,8 +353,8 @@ _/usr/share/rmqha/answers.schema.json_ is the JSON Schema of these objects. It h
 as _#/$defs/queue list_, and describes every key.
 
 A table that is wider than the terminal first loses what all its rows share. A column with one value stands once below the
-table, and node names are shortened to the part that tells them apart. Only then are names cut. Output to a pipe is never
-shortened, unless _COLUMNS_ is set.
+table, and node names are shortened to the part that tells them apart. Only then are names cut. Output to a pipe has a whole
+row on each line, unless _COLUMNS_ is set.
 
 An error is text on standard error, in every format. Decide by the exit status and by the codes of findings, which are
 listed in the page of each command; the wording of messages may change.
@@ -404,10 +404,6 @@ There are several ways to see what would happen without changing anything:
 *cluster* _COMMAND_ *--emit sh*
 	Prints the steps as a shell script that you can review and run yourself. It is an option of *form*,
 	*dissolve*, *join*, *forget*, *rolling-restart* and *rolling-upgrade*.
-
-If a plan contains something impossible, *setup plan* lists it, plans the rest, and exits with 3. *policy plan* does
-the same if one of the file's vhosts does not exist. It exits with 65 if none of them exists, or if the broker does
-not know a key.
 
 # OVERRIDING SAFETY CHECKS
 
@@ -729,10 +725,6 @@ exchange that routes nothing at all. The rates of unroutable messages, and *--un
 A node is quarantined after two failures in a row, or after one timeout. All commands of this user then try that node
 last. The quarantine lasts 5 seconds, doubles with each further failure up to a minute, and ends when the node works
 again.
-
-To see how a strategy spreads 160 connections:
-
-	*rmqha connect --strategy weighted\_round\_robin --count 160*
 
 # CONFIGURATION
 
@@ -1128,8 +1120,7 @@ Like passwords, tokens never appear in the output, in the arguments of a process
 	The first turns colour off. The second turns it on even if the output is not a terminal.
 
 *COLUMNS*
-	Width of tables if the output is not a terminal. By default, such tables are not truncated, and each row is one
-	line.
+	Width of tables if the output is not a terminal.
 
 *XDG\_CONFIG\_HOME*, *XDG\_STATE\_HOME*
 	Directories for configuration and state (default _~/.config_ and _~/.local/state_).
@@ -1216,7 +1207,7 @@ The exit code depends on what is missing, and on the command:
 :  policy show, delete
 :  1
 |  Vhost
-:  policy (but see *PREVIEWS*), the target of queue migrate
+:  policy (but see its *plan*), the target of queue migrate
 :  1
 |  Vhost
 :  any login over AMQP
@@ -1248,27 +1239,11 @@ The exit code depends on what is missing, and on the command:
 
 ## When a change is refused as unsafe
 
-The exit code is 1, as for *cluster drain*, *cluster forget*, *queue migrate*, and any change that needs *--accept*.
-These are the exceptions:
-
-*3*
-	*queue move* or *copy* stopped at a message that would be lost. *setup plan* or *site plan* found a
-	change that needs *--accept*.
-	*cluster drain* or *rolling-upgrade* could not complete its checks. *bench stress* stopped its faults while the load
-	went on.
-
-*64*
-	*setup restore*: the cluster is not empty.
-
-*69*
-	*queue rebalance*: a mirror is not synchronised, or leaders are already moving. *failover drill*: the cluster is
-	already degraded. Also: another rmqha command is making changes to the same nodes.
+The exit code is 1, as for any change that needs *--accept*, unless the page of the command gives another.
 
 *monitor check* and *site status* follow the convention of Nagios instead of all the above: 0 is OK, 1 WARNING,
 2 CRITICAL and 3 UNKNOWN.
 
 # SEE ALSO
 
-*rmqha-connect*(1), *rmqha-publish*(1), *rmqha-consume*(1), *rmqha-setup*(1), *rmqha-policy*(1),
-*rmqha-queue*(1), *rmqha-client*(1), *rmqha-monitor*(1), *rmqha-failover*(1), *rmqha-site*(1), *rmqha-bench*(1),
-*rmqha-cluster*(1), *rmqha-context*(1), *rmqha-completion*(1), *rabbitmqctl*(8)
+The pages under *COMMANDS*, and *rabbitmqctl*(8).
