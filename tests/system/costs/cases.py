@@ -8,6 +8,8 @@ CHANNELS, VHOSTS, QUEUES = "channels of another vhost", "other vhosts and their 
 class Case:
     line: str
     grows: dict = field(default_factory=dict)  # why, by what it grows with
+    exits: int = 0
+    needs_mirrors: bool = False  # without them it is refused, with 65
 
 
 UNCONSUMED = {QUEUES: "messages without a consumer may be the dead letters of any other queue"}
@@ -19,8 +21,8 @@ CASES = [
     Case("queue status quorum", UNCONSUMED),
     Case("queue status empty"),
     Case("queue status idle"),
-    Case("queue why classic", UNCONSUMED),
-    Case("queue why quorum", UNCONSUMED),
+    Case("queue why classic", UNCONSUMED, exits=1),
+    Case("queue why quorum", UNCONSUMED, exits=1),
     Case("queue why empty"),
     Case("queue why idle"),
     Case("queue list", {QUEUES: "it shows them"}),
@@ -35,15 +37,15 @@ CASES = [
     Case("queue purge quorum"),
     Case("queue delete classic", ROUTES),
     Case("queue delete quorum", ROUTES),
-    Case("queue repair quorum", PLACEMENT),
-    Case("queue sync classic", {QUEUES: "only the list shows which mirrors are synchronised"}),
+    Case("queue repair quorum --target 1", PLACEMENT),
+    Case("queue sync classic", {QUEUES: "only the list shows which mirrors are synchronised"}, needs_mirrors=True),
     Case("queue migrate classic --in-place --accept declare --accept default-exchange --delivery-limit 5", ROUTES),
     Case("publish -r classic text"),
     Case("consume classic --count 1"),
     Case("policy show limit"),
     Case("policy explain classic"),
     Case("policy set limit '^classic$' max-length=2000", ROUTES),
-    Case("policy set-ha limit '^classic$' --mode all --dry-run", ROUTES),
+    Case("policy set-ha limit '^classic$' --mode all --dry-run", ROUTES, needs_mirrors=True),
     Case("policy delete limit", ROUTES),
     Case("setup set user intern tags=monitoring"),
     Case("setup set permission intern configure=a write=b read=c"),

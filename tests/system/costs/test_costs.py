@@ -5,7 +5,7 @@ import uuid
 import pika
 import pytest
 
-from lab.cluster import Cluster
+from lab.cluster import Cluster, series
 from lab.meter import Meter
 from lab.program import ANY, commands_of
 from lab.wait import wait_until
@@ -62,7 +62,6 @@ class Scene:
         self.meter.reset()
         result = self.vhost.rmqha.using(*self.meter.options, "--yes")(
             case.line.format(file=self.folder / uuid.uuid4().hex, dump=self.folder / "dump", vhost="shop"), exits=ANY)
-        assert result.code != 64
         return result.code, self.meter.cost
 
     def add_channels(self):
@@ -110,12 +109,13 @@ def test_every_command_is_listed(program):
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.line)
-def test_the_cost_does_not_grow(costs, case):
+def test_the_cost_does_not_grow(costs, version, case):
+    expected = 65 if case.needs_mirrors and series(version) >= (4, 0) else case.exits
     for way, ((code, few), (later_code, many)) in costs[case.line].items():
         print(f"{way}: exit {code}, {len(few.requests)} requests, {few.bytes} bytes; then {len(many.requests)}, {many.bytes}")
     print(*collections.Counter(many.requests).items(), sep="\n")
     for way, ((code, few), (later_code, many)) in costs[case.line].items():
-        assert later_code == code, way
+        assert (code, later_code) == (expected, expected), way
         assert len(many.requests) <= len(few.requests) + SPARE_REQUESTS, way
         assert len(many.connections) <= len(few.connections) + SPARE_REQUESTS, way
         assert way in case.grows or many.bytes <= few.bytes + SPARE_BYTES, way
