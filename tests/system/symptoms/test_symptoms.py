@@ -31,6 +31,14 @@ def is_shown(scene, status, with_logs):
             and (not scene.note or any(scene.note in text for text in notes)))
 
 
+def has_a_minute_of_samples(scene):
+    """Losses are lower bounds from the samples of the last minute, so a trouble that is younger can go unseen."""
+    queues = scene.cluster.api("GET", f"queues/{scene.vhost.name}?msg_rates_age=60&msg_rates_incr=5")
+    published = [one["message_stats"]["publish_details"]["samples"] for one in queues
+                 if one.get("message_stats", {}).get("publish")]
+    return all(len(samples) > 12 and min(one["sample"] for one in samples) > 0 for samples in published)
+
+
 def last_words(scene):
     return " ".join(scene.vhost.rmqha("queue why q", exits=ANY).out.split("\n\n")[-1].split())
 
@@ -47,18 +55,20 @@ def test_the_first_run_shows_each_trouble_and_warns_of_no_healthy_workload(clust
         for scene in running:
             wait_until(f"statistics of {scene}",
                        lambda: all("consumers" in queue for queue in cluster.api("GET", f"queues/{scene.vhost.name}")))
-        unseen = {(scene, with_logs) for scene in running for with_logs in (False, True)}
 
-        def look():
+        def unseen():
+            missing = []
             for with_logs in (False, True):
                 status = cluster.rmqha.json("monitor status --deadline 60s", *([] if with_logs else ["--no-logs"]), exits=ANY)
                 assert ("logs" in status["not_checked"]) != with_logs
-                unseen.difference_update((scene, with_logs) for scene in running if is_shown(scene, status, with_logs))
+                missing += [f"{scene}, logs: {with_logs}" for scene in running if not is_shown(scene, status, with_logs)]
                 alarms = [one for scene in running if not scene.code for one in warnings_of(scene, status)]
                 assert [one for one in alarms if one["code"] != "QUEUE-NO-CONSUMER"] == []  # which may be early for a poller
-            return not unseen
+            return missing
 
-        assert poll(look), sorted(f"{scene}, logs: {with_logs}" for scene, with_logs in unseen)
+        wait_until("the troubles have lasted a minute", lambda: not unseen() and all(map(has_a_minute_of_samples, running)))
+        for _ in range(3):
+            assert unseen() == []
         wrong = [f"{scene}: {last_words(scene)}" for scene in running
                  if scene.why and not poll(lambda: re.search(scene.why, last_words(scene), re.IGNORECASE), 40)]
         assert not wrong
@@ -86,10 +96,11 @@ def test_a_shovel_whose_state_is_hidden_is_not_called_down(vhost):
     scene.await_link("shovels", "state")
     cluster.api("DELETE", f"permissions/{vhost.name}/{cluster.user}")
     try:
+        is_hidden = not any(one.get("vhost") == vhost.name for one in cluster.api("GET", "shovels"))
         findings = cluster.rmqha.json("monitor check links", exits=ANY)["findings"]
     finally:
         vhost.permit()
-    assert [one["severity"] for one in findings if one["code"] == "LINK-DOWN"] in ([], ["SKIPPED"])
+    assert [one["severity"] for one in findings if one["code"] == "LINK-DOWN"] == ["SKIPPED"] * is_hidden
 
 
 def test_a_consumer_that_has_timed_out_is_not_called_missing(vhost):
