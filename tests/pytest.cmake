@@ -32,22 +32,30 @@ add_pytest(twin.main twin-main oracles/twin -m main)
 add_pytest(twin twin oracles/twin -m "not main")
 
 # a part of these on the newest version only,
-foreach(suite applications bystanders causes everyday hosts)
-    add_pytest(${suite}.main ${suite}-main system/${suite} -m main --brokers=${newest})
-    add_pytest(${suite} ${suite} system/${suite} -m "not current" -k "not (main and ${newest})")
+foreach(suite applications bystanders causes everyday hosts lived-in)
+    string(REPLACE - _ directory ${suite})
+    add_pytest(${suite}.main ${suite}-main system/${directory} -m main --brokers=${newest})
+    add_pytest(${suite} ${suite} system/${directory} -m "not current" -k "not (main and ${newest})")
 endforeach()
 add_pytest(agreement-oracle.main agreement-oracle-main oracles/agreement -m main --brokers=${newest})
 add_pytest(agreement-oracle agreement-oracle oracles/agreement -k "not (main and ${newest})")
 add_pytest(fields-oracle.main fields-oracle-main oracles/fields -m main)
 add_pytest(fields-oracle fields-oracle oracles/fields -m "not main")
 
-# and none of these.
+# these on the newest version only,
+set(older ${RMQHA_LIVE_VERSIONS})
+list(POP_BACK older)
+list(JOIN older , older)
+foreach(suite symptoms scripts costs)
+    add_pytest(${suite}.main ${suite}-main system/${suite} --brokers=${newest})
+    if(older)
+        add_pytest(${suite} ${suite} system/${suite} --brokers=${older})
+    endif()
+endforeach()
+
+# and none of these, but for the first guide.
 add_pytest(current-applications current-applications system/applications -m current)
 add_pytest(zones zones system/zones)
-add_pytest(symptoms symptoms system/symptoms)
-add_pytest(lived-in lived-in system/lived_in)
-add_pytest(costs costs system/costs)
-add_pytest(scripts scripts system/scripts)
 foreach(suite applications bystanders flow incidents sites upgrade)
     add_pytest(${suite}-oracle ${suite}-oracle oracles/${suite})
 endforeach()
@@ -59,6 +67,13 @@ file(GLOB guides CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md)
 list(FILTER guides EXCLUDE REGEX "/kubernetes.md$") # containers.incidents runs it
 foreach(guide IN LISTS guides)
     get_filename_component(name ${guide} NAME_WE)
-    add_pytest(guide.${name} guides "system/guides/test_guides.py::test_as_printed[${name}]")
-    set_tests_properties(guide.${name} PROPERTIES PROCESSORS 2) # they start up to five nodes
+    if(name STREQUAL getting-started)
+        add_pytest(guide.${name} guides-main "system/guides/test_guides.py::test_as_printed[${name}]")
+    else()
+        add_pytest(guide.${name} guides "system/guides/test_guides.py::test_as_printed[${name}]")
+        set_tests_properties(guide.${name} PROPERTIES PROCESSORS 2) # they start up to five nodes
+    endif()
 endforeach()
+
+# What takes longest begins first.
+set_tests_properties(lived-in.main scripts.main upgrade.main PROPERTIES COST 40)

@@ -162,7 +162,7 @@ std::map<std::string, json> losses_in(json const& report)
 
 } // namespace
 
-TEST_CASE("a node that lost its disk is recovered so that another can fail", "[own]")
+TEST_CASE("a node that lost its disk is recovered so that another can fail", "[own][main]")
 {
     if (test::server_under_test().version.starts_with("3.8.")) {
         test::skip("RabbitMQ 3.8 has no streams");

@@ -118,6 +118,7 @@ def test_a_migration_is_planned_for_all_vhosts(cluster, life):
     assert sum(int(line.split()[0]) for line in totals) == len(classic)
 
 
+@pytest.mark.main
 def test_a_dead_consumer_comes_first(cluster, life, cron):
     worker = life.workers[lived_in.BUSIEST]
     worker.is_down.set()
