@@ -45,6 +45,9 @@ endif()
 if(CMAKE_BUILD_TYPE STREQUAL "Debug")
     target_compile_definitions(rmqha_options INTERFACE _GLIBCXX_ASSERTIONS)
 endif()
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+    include(cmake/hardening.cmake)
+endif()
 
 # What load and long answers go through is optimised more than the rest, which takes a quarter less time to compile so.
 set(RMQHA_FAST base output tunnel config http amqp client management messaging bench agents logs)

@@ -24,7 +24,7 @@ if(RMQHA_BENCH)
     add_subdirectory(bench)
 endif()
 # Of tests it is the building that takes long, not the running.
-add_compile_options(-O0)
+set_directory_properties(PROPERTIES COMPILE_OPTIONS -O0) # in place of the hardening flags
 
 file(GLOB RMQHA_SUPPORT CONFIGURE_DEPENDS support/*.cpp)
 # Catch's main() apart: the benchmarks have their own, and use the rest.
@@ -82,6 +82,9 @@ add_gated_test(cli.reference cli ${CMAKE_CURRENT_SOURCE_DIR}/cli/reference ${PRO
 foreach(name includes completions manual suites contract input habits results)
     add_gated_test(structure.${name} structure ${CMAKE_CURRENT_SOURCE_DIR}/structure/${name} ${PROJECT_SOURCE_DIR} $<TARGET_FILE:rmqha>)
 endforeach()
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+    add_gated_test(structure.hardening structure ${CMAKE_CURRENT_SOURCE_DIR}/structure/hardening $<TARGET_FILE:rmqha>)
+endif()
 add_gated_test(structure.share structure ${CMAKE_CURRENT_SOURCE_DIR}/package/share/names ${PROJECT_SOURCE_DIR})
 
 set(package ${CMAKE_CURRENT_SOURCE_DIR}/package)
