@@ -40,7 +40,8 @@ target_compile_options(rmqha_options INTERFACE
     $<$<BOOL:${RMQHA_WERROR}>:-Werror>)
 if(RMQHA_SANITIZE)
     target_compile_options(rmqha_options INTERFACE -fsanitize=${RMQHA_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
-    target_link_options(rmqha_options INTERFACE -fsanitize=${RMQHA_SANITIZE})
+    # As a shared library beside ASan, g++'s UBSan ignores log_path.
+    target_link_options(rmqha_options INTERFACE -fsanitize=${RMQHA_SANITIZE} $<$<CXX_COMPILER_ID:GNU>:-static-libasan -static-libubsan>)
 endif()
 if(CMAKE_BUILD_TYPE STREQUAL "Debug" OR RMQHA_SANITIZE OR RMQHA_WERROR)
     target_compile_definitions(rmqha_options INTERFACE _GLIBCXX_ASSERTIONS)

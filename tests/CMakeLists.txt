@@ -92,7 +92,11 @@ add_gated_test(share.alert-rules share-main promtool test rules ${package}/share
 add_gated_test(share.deployment share-main ${package}/share/deployment $<TARGET_FILE:rmqha>)
 add_gated_test(browser.reports share-main ${package}/browser/reports $<TARGET_FILE:rmqha> ${CMAKE_CURRENT_SOURCE_DIR}/data/bench)
 
-# These two build in directories of their own, with both cores.
+# These build in directories of their own, with both cores.
+list(GET RMQHA_LIVE_VERSIONS -1 newest)
+foreach(preset asan tsan)
+    add_gated_test(${preset} ${preset} ${CMAKE_CURRENT_SOURCE_DIR}/sanitizers/run ${preset} ${newest})
+endforeach()
 add_gated_test(package package ${package}/all)
 add_gated_test(fuzz fuzz ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/run)
-set_tests_properties(package fuzz PROPERTIES RUN_SERIAL ON)
+set_tests_properties(asan tsan package fuzz PROPERTIES RUN_SERIAL ON)
