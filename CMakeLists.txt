@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(rmqha VERSION 0.5.0 DESCRIPTION "RabbitMQ clusters: connect, publish, monitor, fail over" LANGUAGES CXX)
+project(rmqha VERSION 0.6.0 DESCRIPTION "RabbitMQ clusters: connect, publish, monitor, fail over" LANGUAGES CXX)
 
 option(RMQHA_TESTS "Build the tests" ON)
 option(RMQHA_BENCH "Build the benchmarks, with the tests" OFF)
