@@ -1,9 +1,12 @@
 %% Makes the first node's member the only one, and then adds the other survivors' again: they catch up with it.
+%% The stream coordinator of 3.12 can crash as it takes the lead, and comes back with its old members: hence the second Shrink.
 %% Releases: from 3.12
 Retry = fun Retry(F, Left) -> try F() catch _:_ when Left > 0 -> timer:sleep(100), Retry(F, Left - 1) end end,
 Force = fun(Name, [Best | Others]) ->
-    ok = ra_server_proc:force_shrink_members_to_current_member({Name, Best}),
-    Retry(fun() -> {ok, [_], _} = ra:members({Name, Best}) end, 300),
+    Shrink = fun() -> ra_server_proc:force_shrink_members_to_current_member({Name, Best}) end,
+    ok = Shrink(),
+    Retry(fun() -> case ra:members({Name, Best}) of
+        {ok, [_], _} -> ok; {timeout, _} -> Shrink(), error(no_leader) end end, 300),
     [Retry(fun() -> case ra:add_member({Name, Best}, {Name, N}) of
          {ok, _, _} -> ok; {error, already_member} -> ok end end, 300) || N <- Others],
     ok end,

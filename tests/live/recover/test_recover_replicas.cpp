@@ -226,8 +226,8 @@ TEST_CASE("streams get replicas from queue repair and cluster join, and lose the
 
 TEST_CASE("a cluster goes on without two of its three nodes, and grows again", "[own]")
 {
-    if (is_older_than_3_13()) {
-        test::skip("continuing without a majority is tested from RabbitMQ 3.13 on");
+    if (is_older_than_3_13() && !test::server_under_test().version.starts_with("3.12.")) {
+        test::skip("RabbitMQ can continue without a majority from 3.12 on");
         return;
     }
     ReplicatedCluster const cluster(3);
