@@ -391,6 +391,9 @@ A new replica of a stream has caught up when it has all messages that the leader
 restarts a stream whenever its replicas change, which interrupts its clients briefly. AMQP clients can only consume
 from a stream on a node that has a replica, so those on a node that loses one must connect to another.
 
+Up to RabbitMQ 3.12, the management API can list a stream's removed replica for some minutes, and *repair* then finds
+nothing missing.
+
 Only RabbitMQ's own tools can change the members of a stream, and before RabbitMQ 3.13 those of a quorum queue. rmqha
 runs them on the leader's host (see *NODE HOSTS* in *rmqha*(1)). If it cannot, it prints the commands for you to run.
 

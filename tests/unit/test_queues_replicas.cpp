@@ -3,6 +3,7 @@
 #include "queues/member_changer.hpp"
 #include "queues/members.hpp"
 #include "queues/repair.hpp"
+#include "queues/repairer.hpp"
 
 #include "support/catch.hpp"
 
@@ -139,6 +140,22 @@ TEST_CASE("a stream is repaired as a quorum queue is, once its members are known
     CHECK(queues::command_of(stream, steps.front()).at(1) == "add_replica");
     stream.members.clear();
     CHECK_FALSE(queues::repair_of(stream, {.running = k_abc, .members = k_abc, .target = 3}).refusal.empty());
+}
+
+TEST_CASE("a node that joins gets a replica of a stream whose statistics still list its former one")
+{
+    queues::View view;
+    view.running = k_abc;
+    view.members = k_abc;
+    view.queues.resize(1);
+    auto& queue = view.queues.front().queue;
+    queue = quorum({"a", "b", "c"});
+    CHECK(queues::plan_replicas_on(view, "c").empty());
+    queue.type = "stream";
+    auto const jobs = queues::plan_replicas_on(view, "c");
+    REQUIRE(jobs.size() == 1);
+    CHECK(text_of(jobs.front().repair) == "+c");
+    CHECK(queues::plan_replicas_on(view, "d").empty());
 }
 
 TEST_CASE("a stream's replica that does not run has no offset")

@@ -150,7 +150,11 @@ std::vector<RepairJob> plan_replicas_on(View const& view, std::string const& nod
                 world.running.insert(member);
             }
         }
-        auto repair = repair_of(one.queue, world);
+        auto queue = one.queue;
+        if (queue.type == "stream") { // a removed replica can stay listed for minutes; adding one twice does no harm
+            std::erase(queue.members, node);
+        }
+        auto repair = repair_of(queue, world);
         std::erase_if(repair.steps, [](RepairStep const& step) { return step.kind != RepairStep::Kind::add; });
         if (repair.refusal.empty() && !repair.steps.empty()) {
             jobs.push_back({.listed = one, .repair = std::move(repair)});

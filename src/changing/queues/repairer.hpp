@@ -35,7 +35,7 @@ struct RepairPlan {
 RepairPlan plan_repairs(session::Session& session, Choice const& choice, RepairGoal const& goal);
 
 /// Plans a member on `node` for the quorum queues and streams of all vhosts that have fewer than three, and none there.
-/// The node is in the cluster, or about to join it.
+/// The node has just joined the cluster, or is about to. A stream that is said to have a replica there gets one too.
 std::vector<RepairJob> plan_replicas_on(View const& view, std::string const& node);
 
 /// Works on many queues at once, as far as the data to be copied allows. Each takes its steps one by one, and waits
