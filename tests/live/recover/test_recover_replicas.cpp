@@ -134,10 +134,10 @@ private:
     test::OwnCluster m_own;
 };
 
-bool is_older_than_3_13()
+bool is_older_than_3_12()
 {
     auto const version = test::server_under_test().version;
-    return version.starts_with("3.") && !version.starts_with("3.13.");
+    return version.starts_with("3.") && !version.starts_with("3.12.") && !version.starts_with("3.13.");
 }
 
 /// "start rabbit1", ...
@@ -226,7 +226,7 @@ TEST_CASE("streams get replicas from queue repair and cluster join, and lose the
 
 TEST_CASE("a cluster goes on without two of its three nodes, and grows again", "[own]")
 {
-    if (is_older_than_3_13() && !test::server_under_test().version.starts_with("3.12.")) {
+    if (is_older_than_3_12()) {
         test::skip("RabbitMQ can continue without a majority from 3.12 on");
         return;
     }
@@ -296,8 +296,8 @@ TEST_CASE("a cluster goes on without two of its three nodes, and grows again", "
 
 TEST_CASE("an emptied node is no survivor, before or after clients have used it", "[own]")
 {
-    if (is_older_than_3_13()) {
-        test::skip("continuing without a majority is tested from RabbitMQ 3.13 on");
+    if (is_older_than_3_12()) {
+        test::skip("RabbitMQ can continue without a majority from 3.12 on");
         return;
     }
     ReplicatedCluster const cluster(3);
@@ -330,8 +330,8 @@ TEST_CASE("an emptied node is no survivor, before or after clients have used it"
 
 TEST_CASE("a survivor's replica is kept though the queue's record does not list it", "[own]")
 {
-    if (is_older_than_3_13()) {
-        test::skip("continuing without a majority is tested from RabbitMQ 3.13 on");
+    if (is_older_than_3_12()) {
+        test::skip("RabbitMQ can continue without a majority from 3.12 on");
         return;
     }
     ReplicatedCluster const cluster(3);
@@ -362,8 +362,8 @@ TEST_CASE("a survivor's replica is kept though the queue's record does not list 
 
 TEST_CASE("a survivor that cannot say which replicas it has may have one", "[own][once]")
 {
-    if (is_older_than_3_13()) {
-        test::skip("continuing without a majority is tested from RabbitMQ 3.13 on");
+    if (is_older_than_3_12()) {
+        test::skip("RabbitMQ can continue without a majority from 3.12 on");
         return;
     }
     ReplicatedCluster const cluster(3);
@@ -384,8 +384,8 @@ TEST_CASE("a survivor that cannot say which replicas it has may have one", "[own
 
 TEST_CASE("of two survivors, the one with the more recent data is followed", "[own][once]")
 {
-    if (is_older_than_3_13()) {
-        test::skip("continuing without a majority is tested from RabbitMQ 3.13 on");
+    if (is_older_than_3_12()) {
+        test::skip("RabbitMQ can continue without a majority from 3.12 on");
         return;
     }
     ReplicatedCluster const cluster(5);
