@@ -142,7 +142,11 @@ def _choose(trial, cluster, only=None):
     if only or trial.chance(0.5 if trial.kind.endswith("place") else 0.15):
         queues = [only or trial.random.choice(queues)]
         choice = [queues[0].name]
-    trial.ordinary = not any(queue.unusual for queue in queues) and (choice == ["--all"] or trial.kind.endswith("place"))
+    # Before RabbitMQ 4.3, Celery cannot consume from a quorum queue by default.
+    # Messages of sessions and subscribers stay in their vhost.
+    unusual = any(queue.unusual or (queue.name == "celery" and cluster.version < (4, 3)) for queue in queues)
+    all_follow = choice == ["--all"] and not any(queue.role in ("session", "subscriber") for queue in trial.topology.queues)
+    trial.ordinary = not unusual and (all_follow or trial.kind.endswith("place"))
     trial.touched = trial.topology.queues if choice == ["--all"] else queues
     # The broker, not the topology, decides whether old declares pass; where not, the operator has changed the clients.
     if cluster.version < (4, 0) or not cluster.relaxed:
