@@ -1,5 +1,5 @@
 %% Makes the first node's member the only one, and then adds the other survivors' again: they catch up with it.
-%% The stream coordinator of 3.12 can crash as it takes the lead, and comes back with its old members: hence the second Shrink.
+%% The stream coordinator of 3.12 can crash as it takes the lead, and come back with its old members: it shrinks again.
 %% Releases: from 3.12
 Retry = fun Retry(F, Left) -> try F() catch _:_ when Left > 0 -> timer:sleep(100), Retry(F, Left - 1) end end,
 Force = fun(Name, [Best | Others]) ->
