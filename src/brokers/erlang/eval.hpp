@@ -29,7 +29,6 @@ extern Script const k_count_replicas;
 extern Script const k_count_stream_connections;
 extern Script const k_declare_queues;
 extern Script const k_default_names;
-extern Script const k_delete_former_member;
 extern Script const k_delete_lost_queues;
 extern Script const k_delete_stray_server;
 extern Script const k_delete_stream_replica;

@@ -33,7 +33,7 @@ procedure::Decision Joining::next()
     auto facts = look();
     auto decision = join_step(facts, m_wanted, m_lookout.tried());
     if (std::holds_alternative<procedure::Done>(decision) && !recover::contains(facts.peer.drained.known(), m_joiner)) {
-        return complete_members();
+        return complete_members(facts.peer.running);
     }
     auto const* const step = std::get_if<Step>(&decision);
     if (step == nullptr || step->code != "join") {
@@ -72,17 +72,19 @@ JoinFacts Joining::look()
 }
 
 /// The stream coordinator gives a new node no member while it still counts that of an earlier node with this name. No
-/// stream can be read there until it has one.
-procedure::Decision Joining::complete_members() const
+/// stream can be read there until it has one. Only its leader can tell: a former member may still count itself.
+procedure::Decision Joining::complete_members(std::vector<std::string> const& running) const
 {
+    std::vector nodes{m_peer, m_joiner};
+    std::ranges::copy_if(running, std::back_inserter(nodes),
+                         [&](auto const& node) { return node != m_peer && node != m_joiner; });
     recover::Facts facts;
-    m_lookout.add_census(facts, {m_peer, m_joiner}, recover::CensusDepth::states);
-    auto step = facts.census ? recover::restore_step(*facts.census, m_joiner) : std::nullopt;
+    m_lookout.add_census(facts, nodes, recover::CensusDepth::states);
+    auto const step = facts.census ? recover::restore_step(*facts.census, m_joiner) : std::nullopt;
     if (facts.census && !step) {
         return procedure::Done{};
     }
     if (step && m_lookout.tried().times(step->code, m_joiner) < k_attempts) {
-        step->commands.insert(step->commands.begin(), {m_joiner, erlang::eval_command(erlang::k_delete_former_member)});
         return *step;
     }
     return procedure::Stuck{

@@ -38,7 +38,7 @@ public:
 
 private:
     JoinFacts look();
-    procedure::Decision complete_members() const;
+    procedure::Decision complete_members(std::vector<std::string> const& running) const;
     bool reaches_peer() const;
     std::string undo() const;
     std::string try_repeatedly(procedure::Command const& command) const;

@@ -2,9 +2,11 @@
 #include "local/manifest.hpp"
 #include "local/plan.hpp"
 #include "procedure/journal.hpp"
+#include "release/features.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/own_cluster.hpp"
+#include "support/skip.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -68,4 +70,45 @@ TEST_CASE("a node leaves its cluster, and joins it again without what it had sin
         .write({.node = "rabbit3@localhost", .to = "replicas", .state = "begun"}, std::chrono::system_clock::now());
     rmqha({"cluster", "join", "3", "--to", "1", "--resume"}, 0);
     CHECK(members() == 3);
+}
+
+TEST_CASE("a member of the stream coordinator that only counts itself is replaced by join, and by recover", "[own]")
+{
+    test::OwnCluster const own(test::server_under_test(), {"--nodes", "3"});
+    if (!release::has(own.cluster().server.version, release::Feature::streams)) {
+        test::skip("this RabbitMQ has no streams");
+    }
+    auto const rmqha = [&](std::vector<std::string> words) {
+        words.insert(words.begin(), {"--context", own.name()});
+        auto const done = test::run_rmqha(words);
+        CAPTURE(words, done.output, done.errors);
+        REQUIRE(done.status == 0);
+        return done.output;
+    };
+    auto const eval = [&](std::string const& text) {
+        return rmqha(
+            {"cluster", "ctl", "1", "--", "rabbitmqctl", "eval",
+             "Name = rabbit_stream_coordinator, Own = {Name, node()}, Others = [{Name, N} || N <- nodes()], " + text});
+    };
+    auto const is_counted = [&] {
+        return eval("lists:member(Own, element(2, ra:members(Others))).").starts_with("true");
+    };
+    auto const remove_unnoticed = [&] { // the leader may add a new member before the old one runs again
+        REQUIRE(test::wait_until(std::chrono::minutes(2), [&] {
+            return eval("ra:stop_server(coordination, Own), R = ra:remove_member(Others, Own), "
+                        "ra:restart_server(coordination, Own), element(1, R).")
+                       .starts_with("ok") &&
+                   !is_counted();
+        }));
+    };
+    rmqha({"queue", "declare", "events", "--type", "stream"});
+
+    remove_unnoticed();
+    bool const second_leads = eval("element(3, ra:members(Others)).").find("rabbit2") != std::string::npos;
+    rmqha({"cluster", "join", "1", "--to", second_leads ? "3" : "2"});
+    REQUIRE(is_counted());
+
+    remove_unnoticed();
+    rmqha({"failover", "recover", "--cluster"});
+    CHECK(is_counted());
 }
