@@ -59,12 +59,17 @@ void warn_of_losses(Context& context, local::LocalCluster const& cluster, std::v
     if (step.nodes.empty()) {
         return;
     }
+    bool const has_paused = std::ranges::any_of(cluster.nodes, [&](local::LocalNode const& node) {
+        auto const process = local::machine_of(local::processes_of(cluster.id, node.name));
+        return process && process->paused;
+    });
     try {
         if (!context.configuration().context(cluster.name).local) {
             throw Error(ExitCode::config, "a context of another cluster has the same name");
         }
         session::OtherSession session(context, {.vhost = {}, .context = cluster.name}, context.stop);
-        auto const harms = safety::deletions_by(session, step, {.timeout = std::chrono::seconds(2), .wait = {}});
+        auto const timeout = std::chrono::seconds(has_paused ? 2 : 15); // the others wait for a paused node
+        auto const harms = safety::deletions_by(session, step, {.timeout = timeout, .wait = {}});
         if (std::ranges::any_of(harms, safety::is_unchecked)) {
             context.console.note("the queues could not be checked for losses");
         } else {
