@@ -194,6 +194,19 @@ TEST_CASE("coverage is proved by traffic, and probes prove nothing", "[site]")
                   {{"rmqha.site.from-1.q", grown(1, 4)}, {"", grown(0, 3)}}) == "no 3");
 }
 
+TEST_CASE("messages for another queue do not show that Celery uses a binding", "[site]")
+{
+    auto east = site_with("east", "queues = [{name = 'celery'}]\n"
+                                  "bindings = [{source = 'amq.direct', destination = 'celery'}]");
+    auto const gap = [&] { return site::coverage_of(east, {.vhosts = {"/"}}).at(0).gap; };
+    site::Traffic traffic{.exchanges = {{"amq.direct", {.total = 9}}}};
+    east.vhosts.at("/").traffic = traffic;
+    CHECK(gap() == site::Gap::default_exchange);
+    traffic.queues["celery"].total = 9;
+    east.vhosts.at("/").traffic = traffic;
+    CHECK(gap() == site::Gap::none);
+}
+
 TEST_CASE("a queue is proved only if it holds nothing from before its proof", "[site]")
 {
     using Counter = site::Traffic::Counter;

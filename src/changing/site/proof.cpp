@@ -77,7 +77,7 @@ public:
         }
         judge_backlog(queue, link);
         if (!queue.uses_extra_bcc && !queue.bindings.empty()) {
-            judge_publishers(queue, routed > 0);
+            judge_publishers(queue, routed > 0 && counter.total > 0); // an exchange counts for all its queues
         }
     }
 
