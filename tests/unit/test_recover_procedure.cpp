@@ -14,6 +14,8 @@
 
 #include <fmt/format.h>
 
+#include <atomic>
+
 using namespace rmqha;
 using namespace rmqha::test;
 using namespace std::chrono_literals;
@@ -37,7 +39,9 @@ public:
     /// Answers the census with a quorum queue that has its member on rabbit@b, or gets it by `grow`.
     base::Finished run(std::string const& node, runner::Job const& job, base::Stop const& stop) override
     {
-        lacks_member = lacks_member && job.argv.at(1) != "grow";
+        if (lacks_member && job.argv.at(1) == "grow") {
+            lacks_member = false;
+        }
         if (job.argv.back() != "states" && job.argv.back() != "inventory") {
             return FakeRunner::run(node, job, stop);
         }
@@ -47,7 +51,7 @@ public:
                         lacks_member ? "" : R"(,{"node":"rabbit@b","state":"follower"})");
         return {.status = 0, .output = "\ncensus:" + base::to_base64(census) + "\nok\n", .errors = {}};
     }
-    bool lacks_member = false;
+    std::atomic<bool> lacks_member = false; ///< nodes are looked at side by side
 
     runner::Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
