@@ -352,9 +352,9 @@ for its check. *policy export*, *setup export* and *setup schema* print files in
 _/usr/share/rmqha/answers.schema.json_ is the JSON Schema of these objects. It has a definition for each command, such
 as _#/$defs/queue list_, and describes every key.
 
-A table that is wider than the terminal first loses what all its rows share. A column with one value stands once below the
-table, and node names are shortened to the part that tells them apart. Only then are names cut. Output to a pipe has a whole
-row on each line, unless _COLUMNS_ is set.
+If a table is wider than the terminal, a column with the same value in every row is moved below the table, and node names
+are shortened to the part that tells them apart. If that is not enough, long names are truncated. In a pipe, each row is
+printed in full on one line, unless _COLUMNS_ is set.
 
 An error is text on standard error, in every format. Decide by the exit status and by the codes of findings, which are
 listed in the page of each command; the wording of messages may change.
