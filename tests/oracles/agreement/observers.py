@@ -50,13 +50,15 @@ def await_fine(rmqha, lines):
         wait_until(f"{line} calls it fine", lambda line=line: calls_fine(line, rmqha(line, exits=ANY)))
 
 
-def causes(rmqha, since, code):
-    """Those with this code, once the log has them. No other cause may be certain."""
+def causes(rmqha, since, code, leads_to=None):
+    """Those with this code, once the log has them. What they lead to must come last. No other cause may be certain."""
     def found():
         named = (rmqha.json("failover diagnose --since", since, exits=ANY) or {}).get("causes", [])
         return named if any(one["code"] == code for one in named) else None
 
     named = wait_until(f"diagnose names {code}", found, 60)
+    if leads_to:
+        assert named.pop()["code"] == leads_to
     wrong = [one for one in named if one["certainty"] == "certain" and one["code"] != code]
     assert not wrong, f"certain of something else: {wrong}"
     return [one for one in named if one["code"] == code]

@@ -103,7 +103,7 @@ def test_a_boot_that_fails(cluster, cleanup, plant):
         since, (code, words) = observers.now(), plant(cluster, cleanup)
         said = cluster.rmqha("failover recover 1 --yes", exits=1)
         assert words in said.flat and "heartbeet" not in said
-        assert words in observers.causes(cluster.rmqha, since, code)[0]["summary"]
+        assert words in observers.causes(cluster.rmqha, since, code, leads_to="NODE-DOWN")[0]["summary"]
         assert f"recover --context {cluster.context}" in observers.none_calls_fine(cluster.rmqha, NODE)["monitor check"]
     finally:
         cleanup.close()
