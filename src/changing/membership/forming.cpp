@@ -28,8 +28,6 @@ struct Host {
     std::optional<runner::Autostart> autostart;
 };
 
-// Packages let only root run rabbitmq-plugins.
-
 /// The atoms of an Erlang list.
 std::set<std::string> atoms_in(std::string text)
 {
