@@ -286,6 +286,25 @@ TEST_CASE("a pod without a claim has lost its data, even while Kubernetes has no
     CHECK_THAT(advice_of(facts), Contains("--lost rabbit@b rabbit@c"));
 }
 
+TEST_CASE("a removed pod with a new claim gets the time to join by itself", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    for (auto& node : facts.nodes) {
+        node.members = node.running = {k_a, k_b};
+    }
+    set_pod(facts, k_c, PodState::starting);
+    auto& pod = facts.node(k_c);
+    pod.serves = false;
+    pod.members = pod.running = {};
+    pod.life = {.booted = {}, .state = recover::Life::State::boots, .trouble = {}, .refused = {}};
+    auto const waits = [&] { return std::holds_alternative<recover::Wait>(recover::step_for_node(facts, k_c, {})); };
+    CHECK_FALSE(waits());
+    pod.data_age = 2min;
+    CHECK(waits());
+    pod.life.awaits = true; // its volume was made from a snapshot
+    CHECK_FALSE(waits());
+}
+
 TEST_CASE("members without their replicas are not restored if they are the majority", "[recover]")
 {
     auto facts = cluster_in_pods();

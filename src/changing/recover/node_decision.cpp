@@ -164,8 +164,12 @@ std::string why_replace(Facts const& facts, Node const& node, Tried const& tried
                    : "";
     case Membership::removed: { // it would wait in vain for the others, for ten minutes with Khepri
         bool const is_new = state.data == Data::none || tried.contains("replace", node.name);
-        bool const may_join = state.process == Process::starting && !node.life.awaits &&
-                              (state.is_empty() || node.data_age <= k_same_age);
+        constexpr auto k_time_to_provision = std::chrono::minutes(10); // a claim is made long before its pod boots
+        bool const has_new_claim = node.places.platform == runner::Platform::kubernetes && node.data_age &&
+                                   *node.data_age <= k_time_to_provision;
+        bool const boots_empty =
+            state.process == Process::starting && (state.is_empty() || node.data_age <= k_same_age);
+        bool const may_join = !node.life.awaits && (has_new_claim || boots_empty);
         return !is_new && !may_join ? "removed from its cluster" : "";
     }
     case Membership::disputed:
