@@ -166,8 +166,8 @@ other, and kills those that have not ended by the *--deadline*. *restart* restar
 After an upgrade of the RabbitMQ package within its release series, such as from 3.10.7 to 3.10.8, it starts the new
 version. If no server of that series is installed any more, *restart* does not stop any node.
 
-These commands warn of the messages that they lose, but do not ask. If the cluster does not answer within 15 seconds, or
-2 while a node is paused, they say so and go on.
+These commands warn of the messages that they lose, but do not ask. If the cluster does not answer within 15 seconds
+(2 seconds if a node is paused), they report that the queues could not be checked, and continue.
 
 *--name* _NAME_
 	@help.

@@ -531,8 +531,8 @@ possible steps:
 
 *restore*
 	The node runs without its member of a quorum queue or of the stream coordinator. The member is started, or
-	replaced if its data is gone. So is a member that the coordinator no longer counts, unless it knows of a stream that
-	the coordinator does not.
+	replaced if its data is gone. A member that was removed from the coordinator but still runs is also replaced,
+	unless it knows of a stream that the coordinator does not.
 
 *grow*
 	Quorum queues and streams get a member on this node if they have fewer than they were declared with, or an even
