@@ -62,7 +62,7 @@ class Scene:
         self.meter.reset()
         result = self.vhost.rmqha.using(*self.meter.options, "--yes")(
             case.line.format(file=self.folder / uuid.uuid4().hex, dump=self.folder / "dump", vhost="shop"), exits=ANY)
-        return result.code, self.meter.cost
+        return result, self.meter.cost
 
     def add_channels(self):
         other = Vhost(self.cluster, "clients")
@@ -88,7 +88,7 @@ class Scene:
 
 @pytest.fixture(scope="module")
 def costs(program, version, tmp_path_factory):
-    """For each line and each way to grow: its exit code and cost before and after."""
+    """For each line and each way to grow: its result and cost before and after."""
     found = collections.defaultdict(dict)
     with Cluster.up(program, "costs", version) as cluster, Meter(cluster) as meter:
         scene = Scene(meter, tmp_path_factory.mktemp("costs"))
@@ -111,11 +111,11 @@ def test_every_command_is_listed(program):
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.line)
 def test_the_cost_does_not_grow(costs, version, case):
     expected = 65 if case.needs_mirrors and series(version) >= (4, 0) else case.exits
-    for way, ((code, few), (later_code, many)) in costs[case.line].items():
-        print(f"{way}: exit {code}, {len(few.requests)} requests, {few.bytes} bytes; then {len(many.requests)}, {many.bytes}")
+    for way, ((_, few), (_, many)) in costs[case.line].items():
+        print(f"{way}: {len(few.requests)} requests, {few.bytes} bytes; then {len(many.requests)}, {many.bytes}")
     print(*collections.Counter(many.requests).items(), sep="\n")
-    for way, ((code, few), (later_code, many)) in costs[case.line].items():
-        assert (code, later_code) == (expected, expected), way
+    for way, ((result, few), (later, many)) in costs[case.line].items():
+        assert (result.code, later.code) == (expected, expected), f"{way}:\n{result}\n{later}"
         assert len(many.requests) <= len(few.requests) + SPARE_REQUESTS, way
         assert len(many.connections) <= len(few.connections) + SPARE_REQUESTS, way
         assert way in case.grows or many.bytes <= few.bytes + SPARE_BYTES, way
