@@ -143,9 +143,10 @@ TEST_CASE("null, absent and odd values are just not there")
     CHECK_FALSE(queues[0].online);
     CHECK_FALSE(queues[0].messages);
     CHECK_FALSE(queues[0].mirrors);
-    auto const nodes =
-        got(read_nodes(answered(R"([{"name":"n","running":true,"mem_used":"not_available","disk_free":1.5e9}])")));
+    auto const nodes = got(read_nodes(
+        answered(R"([{"name":"n","running":true,"mem_used":"not_available","disk_free":1.5e9,"fd_used":1e79}])")));
     CHECK_FALSE(nodes[0].memory_used);
+    CHECK_FALSE(nodes[0].fds_used);
     CHECK(nodes[0].disk_free == 1'500'000'000);
 }
 

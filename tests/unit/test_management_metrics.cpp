@@ -28,6 +28,14 @@ TEST_CASE("a node's metrics tell of the node itself, in both versions")
     CHECK(metrics.queues == 4);
 }
 
+TEST_CASE("an uptime that no clock can hold is unknown")
+{
+    auto const answer = read_metrics(answered("rabbitmq_identity_info{rabbitmq_node=\"r1@h\"} 1\n"
+                                              "rabbitmq_erlang_uptime_seconds 1e18\n"));
+    REQUIRE(value_of(answer) != nullptr);
+    CHECK_FALSE(value_of(answer)->uptime);
+}
+
 TEST_CASE("only peers with a live link are connected, and an alarm is one when it is not 0")
 {
     auto const answer = read_metrics(answered("erlang_vm_dist_node_state{peer=\"a@h\"} 3\n"
@@ -51,7 +59,7 @@ TEST_CASE("a page that is not RabbitMQ's metrics is not taken for a node without
 
 TEST_CASE("what the broker has no figure for is not there, however it writes that")
 {
-    std::string const nothing = GENERATE("NaN", "'NaN'", "undefined", "");
+    std::string const nothing = GENERATE("NaN", "'NaN'", "undefined", "", "1e79");
     auto const answer = read_metrics(answered("rabbitmq_identity_info{rabbitmq_node=\"r1@h\"} 1\n"
                                               "rabbitmq_disk_space_available_bytes " +
                                               nothing + "\n"));

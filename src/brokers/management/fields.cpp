@@ -39,7 +39,11 @@ base::Told<std::uint64_t> number(json const& object, char const* key)
     if (value == nullptr || !value->is_number() || value->get<double>() < 0) {
         return std::nullopt; // "not_available", "undefined", ...
     }
-    return value->is_number_float() ? static_cast<std::uint64_t>(value->get<double>()) : value->get<std::uint64_t>();
+    if (!value->is_number_float()) {
+        return value->get<std::uint64_t>();
+    }
+    auto const real = value->get<double>();
+    return real < 0x1p64 ? std::optional(static_cast<std::uint64_t>(real)) : std::nullopt;
 }
 
 base::Told<int> small_number(json const& object, char const* key)

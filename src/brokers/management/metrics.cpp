@@ -67,8 +67,8 @@ void for_each_sample(std::string_view text, Wanted wanted, Use use)
         std::string const value(line);
         char* rest = nullptr;
         sample.value = std::strtod(value.c_str(), &rest);
-        // Brokers write 'NaN', with its quotes, for what they do not know.
-        if (rest != value.c_str() && std::isfinite(sample.value)) {
+        // Brokers write 'NaN', with its quotes, for what they do not know. No figure takes more than 64 bits.
+        if (rest != value.c_str() && std::abs(sample.value) < 0x1p64) {
             use(sample);
         }
     }
@@ -148,7 +148,7 @@ void take(Metrics& metrics, Sample& sample)
         metrics.sockets_used = whole(sample.value);
     } else if (name == "process_max_tcp_sockets") {
         metrics.sockets_total = whole(sample.value);
-    } else if (name == "erlang_uptime_seconds") {
+    } else if (name == "erlang_uptime_seconds" && std::abs(sample.value) < 0x1p32) {
         metrics.uptime = base::milliseconds(static_cast<std::int64_t>(sample.value * 1000));
     } else if (name == "connections") {
         metrics.connections = whole(sample.value);
