@@ -81,7 +81,9 @@ TEST_CASE("queues of one cause go to one run of the command, each by its name")
         untold.push_back(notice("cat >> " + told.string(), i, "{\"status\":\"firing\"}\n"));
         untold.back().together = "firing X r1";
     }
-    tell(untold, 0);
+    test::FakeContext context({});
+    alerts::run_hooks(context, untold, base::k_never);
+    CHECK(untold.empty());
     auto const text = base::read_file(told).value_or("");
     CHECK_THAT(text, Catch::StartsWith(R"({"status":"firing","count":2900,"objects":["0","1",)"));
     CHECK(std::count(text.begin(), text.end(), '\n') == 1);
