@@ -532,7 +532,7 @@ possible steps:
 *restore*
 	The node runs without its member of a quorum queue or of the stream coordinator. The member is started, or
 	replaced if its data is gone. A member that was removed from the coordinator but still runs is also replaced,
-	unless it knows of a stream that the coordinator does not.
+	unless it may know of a stream that the coordinator does not; the node's log then names the stream.
 
 *grow*
 	Quorum queues and streams get a member on this node if they have fewer than they were declared with, or an even

@@ -1,4 +1,6 @@
 // Nodes leave their cluster and join it again.
+#include "base/file.hpp"
+#include "erlang/eval.hpp"
 #include "local/manifest.hpp"
 #include "local/plan.hpp"
 #include "procedure/journal.hpp"
@@ -15,16 +17,26 @@ using namespace rmqha;
 using Catch::Contains;
 using nlohmann::json;
 
-TEST_CASE("a node leaves its cluster, and joins it again without what it had since", "[own][main]")
+namespace {
+
+/// Runs a command on the cluster, requires its exit code, and returns its JSON.
+auto runner_for(test::OwnCluster const& own)
 {
-    test::OwnCluster const own(test::server_under_test(), {"--nodes", "3"});
-    auto const rmqha = [&](std::vector<std::string> words, int status) {
+    return [&own](std::vector<std::string> words, int status) {
         words.insert(words.begin(), {"--context", own.name(), "--format", "json"});
         auto done = test::run_rmqha(words);
         CAPTURE(words, done.output, done.errors);
         REQUIRE(done.status == status);
         return done.output;
     };
+}
+
+} // namespace
+
+TEST_CASE("a node leaves its cluster, and joins it again without what it had since", "[own][main]")
+{
+    test::OwnCluster const own(test::server_under_test(), {"--nodes", "3"});
+    auto const rmqha = runner_for(own);
     auto const members = [&] { // it warns of a queue with two
         auto const told = test::run_rmqha({"--context", own.name(), "--format", "json", "queue", "status", "orders"});
         return json::parse(told.output).at("queues").at(0).at("copies").size();
@@ -72,22 +84,17 @@ TEST_CASE("a node leaves its cluster, and joins it again without what it had sin
     CHECK(members() == 3);
 }
 
-TEST_CASE("a member of the stream coordinator that only counts itself is replaced by join, and by recover", "[own]")
+TEST_CASE("a member of the stream coordinator that only counts itself is replaced, unless it may know more", "[own]")
 {
     test::OwnCluster const own(test::server_under_test(), {"--nodes", "3"});
     if (!release::has(own.cluster().server.version, release::Feature::streams)) {
         test::skip("this RabbitMQ has no streams");
     }
-    auto const rmqha = [&](std::vector<std::string> words) {
-        words.insert(words.begin(), {"--context", own.name()});
-        auto const done = test::run_rmqha(words);
-        CAPTURE(words, done.output, done.errors);
-        REQUIRE(done.status == 0);
-        return done.output;
-    };
+    auto const rmqha = runner_for(own);
     auto const eval = [&](std::string const& text) {
-        return rmqha(
-            {"cluster", "ctl", "1", "--", "rabbitmqctl", "eval",
+        return test::run_tool(
+            own.name(), "1",
+            {"rabbitmqctl", "eval",
              "Name = rabbit_stream_coordinator, Own = {Name, node()}, Others = [{Name, N} || N <- nodes()], " + text});
     };
     auto const is_counted = [&] {
@@ -101,14 +108,41 @@ TEST_CASE("a member of the stream coordinator that only counts itself is replace
                    !is_counted();
         }));
     };
-    rmqha({"queue", "declare", "events", "--type", "stream"});
+    auto const join = [&](int status) {
+        bool const second_leads = eval("element(3, ra:members(Others)).").find("rabbit2") != std::string::npos;
+        rmqha({"cluster", "join", "1", "--to", second_leads ? "3" : "2"}, status);
+    };
+    rmqha({"queue", "declare", "events", "--type", "stream"}, 0);
 
     remove_unnoticed();
-    bool const second_leads = eval("element(3, ra:members(Others)).").find("rabbit2") != std::string::npos;
-    rmqha({"cluster", "join", "1", "--to", second_leads ? "3" : "2"});
+    join(0);
     REQUIRE(is_counted());
 
     remove_unnoticed();
-    rmqha({"failover", "recover", "--cluster"});
-    CHECK(is_counted());
+    rmqha({"failover", "recover", "--cluster"}, 0);
+    REQUIRE(is_counted());
+
+    INFO("a stream that only the former member knows");
+    std::string const stream = "[#{name := Id}] = [amqqueue:get_type_state(Q) || Q <- rabbit_amqqueue:list()], ";
+    auto const knows = [&](std::string const& node) {
+        return eval(stream + "element(1, rpc:call(" + node + ", Name, members, [Id])).").starts_with("ok");
+    };
+    REQUIRE(test::wait_until(std::chrono::minutes(1), [&] { return knows("node()"); }));
+    remove_unnoticed();
+    eval(stream + "{ok, _, _} = ra:process_command(Others, {delete_stream, Id, #{}}).");
+    REQUIRE(test::wait_until(std::chrono::minutes(1),
+                             [&] { return !knows("element(2, element(3, ra:members(Others)))"); }));
+    join(1);
+    CHECK(knows("node()"));
+    CHECK(test::wait_until(std::chrono::minutes(1), [&] {
+        auto const log = base::read_file(own.cluster().folder / local::log_file_of(own.cluster().nodes.front()));
+        return log && log->find("the only one that knows queue 'events' in vhost '/'") != std::string::npos;
+    }));
+
+    INFO("and a former member that does not answer");
+    eval("sys:suspend(Name).");
+    auto const script = erlang::eval_command(erlang::k_restore_coordinator_member);
+    CHECK_THAT(test::run_tool(own.name(), "1", script), Catch::EndsWith("false\n"));
+    eval("sys:resume(Name).");
+    CHECK(knows("node()"));
 }
