@@ -72,7 +72,8 @@ JoinFacts Joining::look()
 }
 
 /// The stream coordinator gives a new node no member while it still counts that of an earlier node with this name. No
-/// stream can be read there until it has one. Only its leader can tell: a former member may still count itself.
+/// stream can be read there until it has one. The census asks the coordinator's leader, on whichever node it runs,
+/// because a former member may still count itself.
 procedure::Decision Joining::complete_members(std::vector<std::string> const& running) const
 {
     std::vector nodes{m_peer, m_joiner};
