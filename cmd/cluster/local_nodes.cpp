@@ -59,10 +59,7 @@ void warn_of_losses(Context& context, local::LocalCluster const& cluster, std::v
     if (step.nodes.empty()) {
         return;
     }
-    bool const has_paused = std::ranges::any_of(cluster.nodes, [&](local::LocalNode const& node) {
-        auto const process = local::machine_of(local::processes_of(cluster.id, node.name));
-        return process && process->paused;
-    });
+    bool const has_paused = std::ranges::any_of(local::processes_of(cluster.id), &local::Process::paused);
     try {
         if (!context.configuration().context(cluster.name).local) {
             throw Error(ExitCode::config, "a context of another cluster has the same name");
