@@ -377,7 +377,7 @@ std::string totals_text(MigrationTotals const& totals)
         parts.push_back(base::counted(unfinished, "queue") + " (not finished)");
     }
     return fmt::format("in total: {}{}", fmt::join(parts, ", "),
-                       totals.counts_messages ? "; " + base::counted(totals.moved, "message") : "");
+                       totals.counts_messages ? "; " + base::counted(totals.moved.load(), "message") : "");
 }
 
 } // namespace rmqha::cmd

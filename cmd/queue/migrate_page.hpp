@@ -3,6 +3,7 @@
 #include "migration/plan.hpp"
 #include "output/layout.hpp"
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -32,7 +33,7 @@ struct MigrationTotals {
     std::size_t queues = 0;                        ///< that it is to migrate
     bool counts_messages = false;                  ///< not in place, where a message is moved twice
     std::map<std::string, std::size_t> outcomes{}; ///< how many queues have had each
-    std::uint64_t moved = 0;
+    std::atomic<std::uint64_t> moved = 0;          ///< by several threads
 };
 
 /// "in total: 55 queues (messages moved), 2 queues (some messages remain); 8,683 messages". Pure.
