@@ -304,3 +304,19 @@ TEST_CASE("an empty queue is not idle beside a transaction that is never committ
     sampled.facts.channels["b"].vhost = "/";
     CHECK_THAT(sampled.why().reason, Catch::Contains("40 messages in a transaction that it has not committed"));
 }
+
+TEST_CASE("an exchange without a rate of routed messages is a dead end only if some are unroutable")
+{
+    using enum queues::Explanation::Verdict;
+    SampledQueue empty;
+    empty.facts.is_all_routed = GENERATE(true, false);
+    empty.facts.exchanges.push_back({.vhost = "/",
+                                     .definition = {.name = "events"},
+                                     .received = {.recent = 14, .rate = 0.7},
+                                     .routed = {.recent = 10}});
+    topology::Binding const binding{.source = "events", .destination = {}};
+    auto const explanation =
+        queues::explanation_of({.queue = empty.queue(), .facts = empty.facts, .bindings = {binding}});
+    CHECK(explanation.stage == queues::Stage::bindings);
+    CHECK(explanation.verdict == (empty.facts.is_all_routed ? idle : stopped));
+}

@@ -96,6 +96,13 @@ TEST_CASE("a single run asks about no queue that is merely busy, and says what i
     CHECK_THAT(cluster.report.gaps[0].reason, Catch::Contains("250 queues"));
 }
 
+TEST_CASE("all is routed in a cluster that counts no unroutable message")
+{
+    BusyCluster cluster(1);
+    cluster.examine({});
+    CHECK(cluster.report.facts.is_all_routed);
+}
+
 TEST_CASE("shovels that run without their management plugin are a gap for a user who may not read them")
 {
     for (std::string const plugin : {"rabbitmq_shovel", "rabbitmq_mqtt"}) {

@@ -193,8 +193,10 @@ Explanation why_empty(QueuePath const& path)
         auto const* const exchange = path.exchange(binding.source);
         return exchange != nullptr && exchange->received.rate > 0;
     });
-    if (busy != path.bindings.end()) { // others may be meant to get them
-        return {.verdict = path.exchange(busy->source)->routed.rate > 0 ? Verdict::idle : Verdict::stopped,
+    if (busy != path.bindings.end()) {
+        // What an exchange gets and what it routes are sampled apart: around a burst, only one may have a rate.
+        bool const others_get_them = path.exchange(busy->source)->routed.rate > 0 || path.facts.is_all_routed;
+        return {.verdict = others_get_them ? Verdict::idle : Verdict::stopped,
                 .stage = Stage::bindings,
                 .reason = fmt::format(R"(exchange "{}" gets {}, but none matches a binding of this queue)",
                                       busy->source, flow::rate_text(path.exchange(busy->source)->received.rate)),

@@ -45,6 +45,7 @@ public:
         m_facts.dropped = cluster.dropped;
         m_facts.has_quorum_queues = std::ranges::count(cluster.queues, "quorum", &management::Queue::type) > 0;
         m_facts.counted_for = cluster.counted_for;
+        m_facts.is_all_routed = m_totals != nullptr && m_totals->unroutable == 0.0;
         m_facts.counts_replies_as_dropped = !release::has(cluster.version, release::Feature::counted_direct_replies);
         for (auto const* const queue : cluster.queues) {
             if (queue->consumers == 0U && queue->messages_ready > 0U && queue->type != "stream") {

@@ -191,6 +191,7 @@ struct Facts {
     std::map<std::string, std::uint64_t> failed_logins{}; ///< by node, since its start
     bool are_logins_failing = false;                      ///< see examine_logins()
     std::vector<UsageLimit> usage_limits{};
+    bool is_all_routed = false;             ///< the cluster counts no unroutable messages at the moment
     bool counts_replies_as_dropped = false; ///< those of direct reply-to
     /// How far back the counters of all nodes reach. Each node counts for its own clients, and forgets at a restart.
     std::chrono::seconds counted_for = std::chrono::hours(1);
