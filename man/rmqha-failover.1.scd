@@ -596,8 +596,8 @@ survivor and back. *monitor status*, *detect* and *diagnose* name the same obsta
 those changes, so the commands pause it first, by the label _rabbitmq.com/pauseReconciliation_.
 
 If the nodes run as separate clusters, the one that still counts the other's nodes is kept, or else the one with the older
-data, however few its nodes are; after *--lost*, it is
-the one that went on. Outside Kubernetes, age counts only if the younger cluster has no queues or another cluster ID;
+data (by more than 20 s), however few its nodes are; after *--lost*, it is the one that went on. In Kubernetes, the age of
+the claims decides. Elsewhere, age counts only if the younger cluster has no queues or another cluster ID;
 otherwise it may just have removed its oldest node, and rmqha leaves the choice to you.
 If clients have left queues or messages in the other one, *--cluster* stops, and says how to save them.
 If the other one is the majority, keep clients away from all nodes until it is stopped: a survivor may pass their messages to

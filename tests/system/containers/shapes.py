@@ -7,6 +7,7 @@ import re
 import secrets
 import threading
 import uuid
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 import pika
@@ -136,6 +137,9 @@ class Shape:
         engines.delete_pods(self.space, which)
 
     def lose_volumes(self, *ordinals):
+        """Not in the cluster's first seconds: to rmqha, claims that differ by up to 20 s were made together."""
+        made = max(datetime.fromisoformat(one["metadata"]["creationTimestamp"]) for one in self.get("pvc")["items"])
+        wait_until("the claims are not new", lambda: datetime.now(timezone.utc) - made > timedelta(seconds=25))
         pods = [f"{self.name}-{ordinal}" for ordinal in ordinals]
         self.kubectl(f"delete pvc --wait=false {' '.join(f'{self.claim}-{pod}' for pod in pods)}")
         self.delete_pods(f"--grace-period 1 {' '.join(pods)}")
