@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(rmqha VERSION 0.6.0 DESCRIPTION "RabbitMQ clusters: connect, publish, monitor, fail over" LANGUAGES CXX)
 
 option(RMQHA_TESTS "Build the tests" ON)
@@ -7,9 +7,13 @@ option(RMQHA_FUZZ "Build the fuzz targets, with the tests" OFF)
 option(RMQHA_WERROR "Treat warnings as errors; check format strings and the preconditions of the standard library" OFF)
 set(RMQHA_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them: address,undefined or thread")
 
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+    message(FATAL_ERROR "rmqha needs GCC 16 or later, and ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}: see CONTRIBUTING.md")
+endif()
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # there are none, and scanning rules out unity builds
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release)
@@ -26,22 +30,24 @@ find_package(nlohmann_json REQUIRED)
 find_package(fmt REQUIRED)
 # rabbitmq-c's CMake package calls itself 4.5.0 (its soname); pkg-config tells the release.
 pkg_check_modules(RABBITMQ REQUIRED IMPORTED_TARGET librabbitmq>=0.11)
-pkg_check_modules(TOMLPLUSPLUS REQUIRED IMPORTED_TARGET tomlplusplus)
+# Only its headers: its shared library would take streams of ours to the system's libstdc++.
+find_path(RMQHA_TOMLPLUSPLUS toml++/toml.h REQUIRED)
 pkg_check_modules(PCRE2 REQUIRED IMPORTED_TARGET libpcre2-8)
 pkg_check_modules(MICROHTTPD REQUIRED libmicrohttpd>=0.9.75)
 
 add_library(rmqha_options INTERFACE)
-# g++ 12 sees an overlap in std::string's operator+ where there is none (gcc bug 105651), and nlohmann's JSON reach beyond a map
-# that it does not touch. From 13 on, it takes any returned reference for dangling if an argument was a temporary.
+# g++ takes any returned reference for dangling if an argument was a temporary, and suspects each braced list in a branch of "?:".
 target_compile_options(rmqha_options INTERFACE
-    $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict -Wno-array-bounds -Wno-maybe-uninitialized>
-    $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_GREATER_EQUAL:$<CXX_COMPILER_VERSION>,13>>:-Wno-dangling-reference>
+    $<$<CXX_COMPILER_ID:GNU>:-Wno-dangling-reference -Wdangling-pointer=1>
     -Wall -Wextra -Wpedantic -Wconversion -Wsign-conversion -Wshadow -Wnon-virtual-dtor -Wno-missing-field-initializers
     $<$<BOOL:${RMQHA_WERROR}>:-Werror>)
 if(RMQHA_SANITIZE)
     target_compile_options(rmqha_options INTERFACE -fsanitize=${RMQHA_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
     # As a shared library beside ASan, g++'s UBSan ignores log_path.
     target_link_options(rmqha_options INTERFACE -fsanitize=${RMQHA_SANITIZE} $<$<CXX_COMPILER_ID:GNU>:-static-libasan -static-libubsan>)
+else()
+    # The compiler's libstdc++ is newer than that of Debian 12 and 13. It is hidden from libfmt, which keeps using the system's.
+    target_link_options(rmqha_options INTERFACE -static-libstdc++ LINKER:--exclude-libs,ALL)
 endif()
 if(CMAKE_BUILD_TYPE STREQUAL "Debug" OR RMQHA_SANITIZE OR RMQHA_WERROR)
     target_compile_definitions(rmqha_options INTERFACE _GLIBCXX_ASSERTIONS)
@@ -64,9 +70,10 @@ include(cmake/embedding.cmake)
 add_library(rmqha_fast STATIC ${RMQHA_FAST_SOURCES})
 # Each layer is an include root: a header is "MODULE/NAME.hpp".
 target_include_directories(rmqha_fast PUBLIC src/foundations src/brokers src/observing src/changing src/load)
+target_include_directories(rmqha_fast SYSTEM PRIVATE ${RMQHA_TOMLPLUSPLUS})
 target_link_libraries(rmqha_fast
     PUBLIC rmqha_options fmt::fmt nlohmann_json::nlohmann_json Threads::Threads
-    PRIVATE PkgConfig::RABBITMQ PkgConfig::TOMLPLUSPLUS OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB ${CMAKE_DL_LIBS})
+    PRIVATE PkgConfig::RABBITMQ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB ${CMAKE_DL_LIBS})
 target_compile_definitions(rmqha_fast PRIVATE RMQHA_CURL="${RMQHA_CURL}")
 set_source_files_properties(src/foundations/base/version.cpp PROPERTIES COMPILE_DEFINITIONS RMQHA_VERSION="${PROJECT_VERSION}"
     SKIP_PRECOMPILE_HEADERS ON)

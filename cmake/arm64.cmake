@@ -1,4 +1,4 @@
-# The toolchain file of the preset arm64: Debian's cross compiler, its arm64 libraries, and qemu-user to run the result.
+# The toolchain file of the preset arm64: the cross compiler of scripts/toolchain, Debian's arm64 libraries, and qemu-user to run the result.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_C_COMPILER aarch64-linux-gnu-gcc)

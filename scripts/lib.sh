@@ -4,18 +4,21 @@
 RMQHA_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 readonly RMQHA_ROOT
 
-# What the program takes: compiler, tools, and the libraries CONTRIBUTING.md agrees on.
+# The versions that the build needs, and where scripts/toolchain unpacks them.
+readonly RMQHA_GCC=16 RMQHA_CMAKE=4.4 RMQHA_TOOLCHAIN=$RMQHA_ROOT/build/toolchain
+
+# What the program takes besides: tools, and the libraries CONTRIBUTING.md agrees on.
 # shellcheck disable=SC2034 # for those who source this
 readonly -a RMQHA_PROGRAM_PACKAGES=(
-    g++ cmake ninja-build mold pkg-config
+    libc6-dev binutils ninja-build mold pkg-config
     librabbitmq-dev libcurl4-openssl-dev libcli11-dev nlohmann-json3-dev libfmt-dev libtomlplusplus-dev libpcre2-dev libssl-dev
     libmicrohttpd-dev zlib1g-dev libjs-chart.js
 )
 # What a cross build for arm64 takes besides, with the libraries of scripts/link-static.
 # shellcheck disable=SC2034
 readonly -a RMQHA_ARM64_PACKAGES=(
-    g++-aarch64-linux-gnu qemu-user libstdc++6:arm64
-    lib{rabbitmq,curl4-openssl,fmt,tomlplusplus,pcre2,ssl,microhttpd,gnutls28,unistring,zstd}-dev:arm64 zlib1g-dev:arm64
+    binutils-aarch64-linux-gnu qemu-user
+    lib{c6,rabbitmq,curl4-openssl,fmt,pcre2,ssl,microhttpd,gnutls28,unistring,zstd}-dev:arm64 zlib1g-dev:arm64
 )
 # With its manual pages, and the tests.
 # shellcheck disable=SC2034
@@ -155,6 +158,25 @@ proxy() {
     return 0
 }
 
+# Puts the named tools of scripts/toolchain on the PATH, unless a version that is new enough is there.
+use_tools() {
+    local tool found needed
+    for tool in "$@"; do
+        if [ "$tool" = cmake ]; then
+            needed=$RMQHA_CMAKE found=$(cmake --version 2>/dev/null | sed -n '1s/.* //p') || true
+        else
+            needed=$RMQHA_GCC found=$("$tool" -dumpfullversion 2>/dev/null) || true
+        fi
+        if ! printf '%s\n' "$needed" "$found" | sort -C -V; then
+            "$RMQHA_ROOT/scripts/toolchain" "$tool" </dev/null || exit
+            export PATH=$RMQHA_TOOLCHAIN/bin:$PATH
+        fi
+    done
+}
+
+# Prints the option that gives clang the standard library of g++, in place of the system's older one.
+libstdcxx_for_clang() { printf -- '--gcc-install-dir=%s\n' "$(dirname "$(g++ -print-libgcc-file-name)")"; }
+
 # Shows how far ninja is, as one line of a terminal, else as a line for each fifth; errors and warnings come as they are.
 show_progress() {
     local line percent shown=0
@@ -181,9 +203,12 @@ build_preset() {
     local -a targets
     read -r -a targets <<<"${RMQHA_TARGETS:-all}"
     shift
+    if [ "$preset" = arm64 ]; then use_tools cmake aarch64-linux-gnu-g++; else use_tools cmake g++; fi
     say "building (preset $preset)"
     log=$(mktemp)
-    (cd "$RMQHA_ROOT" && cmake --preset "$preset" "$@") >"$log" 2>&1 </dev/null || { cat "$log" >&2; die "cannot configure the build"; }
+    # The second try is for a folder that was configured with an older compiler.
+    (cd "$RMQHA_ROOT" && { cmake --preset "$preset" "$@" &>/dev/null || cmake --fresh --preset "$preset" "$@"; }) >"$log" 2>&1 </dev/null ||
+        { cat "$log" >&2; die "cannot configure the build"; }
     rm -f "$log"
     (cd "$RMQHA_ROOT" && cmake --build --preset "$preset" --target "${targets[@]}") 2>&1 </dev/null | show_progress || die "the build failed"
 }

@@ -1,6 +1,6 @@
 # Coverage-guided fuzzing, with clang's libFuzzer; ./run builds and runs it.
 if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    message(FATAL_ERROR "RMQHA_FUZZ needs clang++ and its libFuzzer (Debian: clang-19, libclang-rt-19-dev): use the preset fuzz")
+    message(FATAL_ERROR "RMQHA_FUZZ needs clang++ and its libFuzzer (Debian: clang-22, libclang-rt-22-dev): use tests/fuzz/run")
 endif()
 add_executable(fuzz_answers fuzz_answers.cpp)
 target_link_libraries(fuzz_answers PRIVATE rmqha_test_support)
