@@ -26,7 +26,7 @@ readonly -a RMQHA_BUILD_PACKAGES=("${RMQHA_PROGRAM_PACKAGES[@]}" scdoc catch2)
 
 # What the suite basics takes besides.
 # shellcheck disable=SC2034
-readonly -a RMQHA_BASICS_PACKAGES=(rabbitmq-server python3-pytest python3-pika)
+readonly -a RMQHA_BASICS_PACKAGES=(rabbitmq-server python3-pika)
 
 # What the other live tests take: pytest, applications, those who are served, a browser, and what hosts are made of. They run as
 # processes of the tests, never as services.
