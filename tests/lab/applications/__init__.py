@@ -178,7 +178,8 @@ class NodeApplication(Application):
     file = None
 
     def command(self, role):
-        return ["env", f"NODE_PATH={installed('npm')}/node_modules", "node", HERE / self.file, role]
+        folder = installed("npm")
+        return ["env", f"NODE_PATH={folder}/node_modules", folder / "node", HERE / self.file, role]
 
 
 class NestJs(NodeApplication):

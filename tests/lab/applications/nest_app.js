@@ -7,7 +7,8 @@ const { lastValueFrom } = require("rxjs");
 const { settings, note, produce, main } = require("./common");
 
 const { user, password, host, port, vhost } = settings;
-const transport = { transport: Transport.RMQ, options: { urls: [`amqp://${user}:${password}@${host}:${port}/${vhost}`] } };
+const urls = [`amqp://${user}:${password}@${host}:${port}/${vhost}`];
+const transport = { transport: Transport.RMQ, options: { urls, queue: "default" } };
 
 async function worker() {
   class Jobs {
