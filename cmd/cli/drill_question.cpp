@@ -32,7 +32,7 @@ std::vector<drill::FaultKind> named_faults(Context& context, std::vector<std::st
     auto const known = fault_words();
     std::vector<drill::FaultKind> faults;
     for (auto const& word : words) {
-        if (std::ranges::find(known, word) == known.end()) {
+        if (!std::ranges::contains(known, word)) {
             throw Error(ExitCode::usage, fmt::format("--fault: no such fault \"{}\"", word),
                         fmt::format("Faults: {}.{}", fmt::join(known, ", "), base::did_you_mean(word, known)));
         }
@@ -91,7 +91,7 @@ std::string text_of(DrillQuestion const& question)
     std::vector<std::string_view> costs;
     for (auto const kind : question.faults) {
         words.push_back(to_string(kind));
-        if (std::ranges::find(costs, cost_of(kind)) == costs.end()) {
+        if (!std::ranges::contains(costs, cost_of(kind))) {
             costs.push_back(cost_of(kind));
         }
     }

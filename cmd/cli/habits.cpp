@@ -334,7 +334,7 @@ std::vector<std::string> commands_about(std::string const& word)
             commands.push_back(ours);
         }
     }
-    std::ranges::stable_partition(commands, [&](auto const& one) { return one.find(word.substr(0, 4)) != one.npos; });
+    std::ranges::stable_partition(commands, [&](auto const& one) { return one.contains(word.substr(0, 4)); });
     commands.resize(std::min(commands.size(), k_most));
     return commands;
 }

@@ -91,7 +91,7 @@ ExitCode init_compose(Context& context, InitOptions const& options)
 ExitCode init_systemd(Context& context, InitOptions const& options)
 {
     auto const cluster = cluster_wanted(options, hosts_wanted(options));
-    auto const is_long = [](std::string const& host) { return host.find('.') != std::string::npos; };
+    auto const is_long = [](std::string const& host) { return host.contains('.'); };
     if (std::ranges::any_of(cluster.hosts, is_long) && !std::ranges::all_of(cluster.hosts, is_long)) {
         throw Error(ExitCode::usage, "some host names have a domain, and some do not",
                     "Erlang nodes with long and with short names cannot connect. Give all names in the same form.");

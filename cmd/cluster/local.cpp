@@ -32,7 +32,7 @@ std::string read_settings(std::string const& path)
         throw Error(ExitCode::config, fmt::format("cannot read {}: no such file", path),
                     "--conf takes a file with lines as in rabbitmq.conf.");
     }
-    if (text->find('\0') != std::string::npos) {
+    if (text->contains('\0')) {
         throw Error(ExitCode::data, fmt::format("cannot use {}: it is not a text file", path),
                     "--conf takes a file with lines as in rabbitmq.conf.");
     }

@@ -24,7 +24,7 @@ std::vector<local::LocalNode*> nodes_named(local::LocalCluster& cluster, std::ve
     std::vector<local::LocalNode*> nodes;
     for (auto const& word : words) {
         auto* const node = &local::find_node(cluster, word);
-        if (std::ranges::find(nodes, node) == nodes.end()) {
+        if (!std::ranges::contains(nodes, node)) {
             nodes.push_back(node);
         }
     }

@@ -59,9 +59,8 @@ ExitCode check_users(Context& context, session::Management& api)
     audit.context = context.settings().context;
     audit.cluster = api.get(management::path::k_overview, management::read_overview, "overview").cluster_name;
     audit.time = context.clock.wall();
-    std::ranges::copy_if(audit::rules(), std::back_inserter(audit.rules), [&k_codes](audit::Rule const& rule) {
-        return std::ranges::find(k_codes, rule.code) != k_codes.end();
-    });
+    std::ranges::copy_if(audit::rules(), std::back_inserter(audit.rules),
+                         [&k_codes](audit::Rule const& rule) { return std::ranges::contains(k_codes, rule.code); });
     audit::Facts facts;
     facts.users = users_with_hashes(api);
     facts.connections = management::read_connections(api.get(management::path::k_connections));

@@ -107,7 +107,7 @@ policy::DesiredState read_policy_file(Context& context, PolicyFileOptions const&
     auto const& vhost = context.settings().vhost;
     policy::ReadOptions const reading{.path = config::document_name(options.file),
                                       .default_vhost = vhost,
-                                      .vhost_given = vhost != "/" || std::ranges::find(given, "--vhost") != given.end(),
+                                      .vhost_given = vhost != "/" || std::ranges::contains(given, "--vhost"),
                                       .allow_unknown = options.consent.allow_unknown};
     try {
         return policy::parse_desired(text, reading);

@@ -113,7 +113,7 @@ base::ExitCode preview_publishing(Context& context, PublishInput input)
 {
     auto const repeat = std::exchange(input.repeat, std::nullopt).value_or(1);
     if (!input.body && input.file.empty() && !input.lines && !input.null && !input.ndjson &&
-        input.routing_key.value_or("").find('{') == std::string::npos) {
+        !input.routing_key.value_or("").contains('{')) {
         input.body = ""; // it makes no difference, so nobody has to type one
     }
     context.credentials(); // before the input: with --password-file - the first line of it

@@ -116,7 +116,7 @@ std::vector<std::string> choose(session::Session& source, queues::Choice const& 
     }
     facts.is_whole_vhost = choice.all;
     for (auto const& name : choice.names) {
-        if (std::ranges::find(known, name) == known.end()) {
+        if (!std::ranges::contains(known, name)) {
             throw base::Error(
                 base::ExitCode::no, fmt::format(R"(queue "{}" in vhost "{}": no such queue)", name, facts.source.vhost),
                 "See `rmqha queue list`, or choose the vhost with --vhost." + base::did_you_mean(name, known));

@@ -156,7 +156,7 @@ std::vector<std::string> settings_of(WholePlan const& plan)
     std::vector<std::string> settings;
     for (auto const& planned : plan.queues) {
         for (auto const& reason : planned.queue.reasons) {
-            if (!reason.setting.empty() && std::ranges::find(settings, reason.setting) == settings.end()) {
+            if (!reason.setting.empty() && !std::ranges::contains(settings, reason.setting)) {
                 settings.push_back(reason.setting);
             }
         }

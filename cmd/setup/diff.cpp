@@ -30,7 +30,7 @@ struct DiffOptions {
 bool is_file(std::string const& name)
 {
     std::error_code unknown; // then reading tells why
-    return name == "-" || name.find('/') != std::string::npos || name.ends_with(".toml") || name.ends_with(".json") ||
+    return name == "-" || name.contains('/') || name.ends_with(".toml") || name.ends_with(".json") ||
            std::filesystem::exists(name, unknown);
 }
 

@@ -220,8 +220,7 @@ base::ExitCode list_objects(Context& context, ListingOptions const& options)
     setup::Selector selector{.kind = setup::kind_named(of_links ? "upstream" : options.kind), .name = options.name};
     auto conditions = options.conditions;
     if (auto const name = options.name.value_or("");
-        name.find('=') != std::string::npos &&
-        name.find('=') == name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_.-")) {
+        name.contains('=') && name.find('=') == name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_.-")) {
         conditions.push_back(*std::exchange(selector.name, std::nullopt));
     }
     if (of_links && !conditions.empty()) {

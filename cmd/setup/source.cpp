@@ -163,8 +163,7 @@ setup::Setup read_setup(Context& context, SetupSource const& source, std::set<st
         auto const text = config::read_document(path, "Create one with `rmqha setup export`.");
         auto state = setup::parse_setup(text, options);
         std::erase_if(unused, [&](std::string const& name) {
-            return state.version.empty() && (text.find("${" + name + "}") != std::string::npos ||
-                                             text.find("${" + name + ":") != std::string::npos);
+            return state.version.empty() && (text.contains("${" + name + "}") || text.contains("${" + name + ":"));
         });
         warn_if_readable(context, path, state);
         setup::add(all, std::move(state));

@@ -211,7 +211,7 @@ void force_metadata(Cluster& cluster, Set survivors)
 /// Knows an evaluation by the functions of RabbitMQ that it calls.
 bool evaluate(Cluster& cluster, unsigned node, Words const& argv)
 {
-    auto const calls = [&](char const* function) { return argv[2].find(function) != std::string::npos; };
+    auto const calls = [&](char const* function) { return argv[2].contains(function); };
     if (calls("force_shrink") && argv[4] == "rabbitmq_metadata") {
         force_metadata(cluster, nodes_in(argv.back()));
     } else if (!cluster.is_sound(node) || !can_write(cluster, node)) {
@@ -226,7 +226,7 @@ bool evaluate(Cluster& cluster, unsigned node, Words const& argv)
     } else if (calls("internal_delete")) {
         bool const declares = calls("rabbit_amqqueue:declare");
         for (unsigned queue = 0; queue < k_quorum; ++queue) {
-            if (argv.back().find(k_queues[queue]) == std::string::npos) {
+            if (!argv.back().contains(k_queues[queue])) {
                 continue;
             }
             if (!declares || nodes_in(argv[4]).has(cluster.homes[queue])) {
@@ -307,7 +307,7 @@ Words names_of(Set nodes)
 
 Set nodes_in(std::string_view text)
 {
-    return nodes_where([&](unsigned i) { return text.find(name_of(i)) != std::string_view::npos; });
+    return nodes_where([&](unsigned i) { return text.contains(name_of(i)); });
 }
 
 bool Cluster::is_sound(unsigned node) const

@@ -68,14 +68,14 @@ public:
             auto const wanted = "," + columns.substr(0, columns.find('&')) + ",";
             for_objects(body, [&](json& item) {
                 std::erase_if(item.get_ref<json::object_t&>(),
-                              [&](auto const& one) { return wanted.find("," + one.first + ",") == std::string::npos; });
+                              [&](auto const& one) { return !wanted.contains("," + one.first + ","); });
             });
         }
         return body.is_null() ? not_found() : reply(200, body);
     }
 
 private:
-    bool has(char const* parameter) const { return m_query.find(parameter) != std::string::npos; }
+    bool has(char const* parameter) const { return m_query.contains(parameter); }
 
     json queue_json(std::string const& name) const
     {

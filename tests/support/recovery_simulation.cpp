@@ -14,7 +14,7 @@ using recover::Step;
 
 bool says(std::string_view text, std::string_view words)
 {
-    return text.find(words) != std::string_view::npos;
+    return text.contains(words);
 }
 
 /// What follows each `mark`, up to one of the characters in `ends`.

@@ -57,7 +57,7 @@ std::vector<NamedValue> secret_cases()
 void check_shown(NamedValue const& given, std::string const& shown)
 {
     INFO(given.name << " = " << given.value);
-    if (given.value.find("HIDE") == std::string::npos) {
+    if (!given.value.contains("HIDE")) {
         CHECK_THAT(shown, Catch::Contains(given.value));
     } else {
         CHECK_THAT(shown, !Catch::Contains("HIDE") && (Catch::Contains("***") || Catch::Contains("${")));
@@ -113,7 +113,7 @@ TEST_CASE("no secret is in a plan or a diff, an error, a verbose line or a conte
     base::write_file(after, parameter_with(given));
     check_shown(given, output_of(folder, {"setup", "diff", before, after}));
     check_shown(given, output_of(folder, {"setup", "diff", after, before, "--format", "json"}));
-    if (given.value.find("://") != std::string::npos) { // these have no names
+    if (given.value.contains("://")) { // these have no names
         check_shown(given, output_of(folder, {"context", "show", "c", "--format", "json"}));
         check_shown(given, output_of(folder, {"context", "show", "c", given.value}));
         check_shown(given, output_of(folder, {"setup", "plan", given.value, "--context", "c"}));

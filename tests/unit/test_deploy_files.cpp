@@ -92,8 +92,7 @@ TEST_CASE("secrets are in secret files only, and no key is left in any file")
     for (auto const& file : all) {
         CAPTURE(file.path);
         CHECK_FALSE(has_keys_left(file.text));
-        bool const tells =
-            file.text.find("c00kie") != std::string::npos || file.text.find("pa55word") != std::string::npos;
+        bool const tells = file.text.contains("c00kie") || file.text.contains("pa55word");
         CHECK(tells == file.secret());
         secret += tells ? 1 : 0;
     }

@@ -92,7 +92,7 @@ TEST_CASE("a Compose project is found with its stopped containers")
     auto const cluster = containers_called("");
     CHECK(config::labels(cluster.nodes) == std::vector<std::string>{"127.0.0.1:1", "127.0.0.1:3"});
     CHECK(cluster.access.at("runner.container").front() == "shop-{host}-1");
-    CHECK(cluster.login.at("password_command").front().find("secret") == std::string::npos);
+    CHECK(!cluster.login.at("password_command").front().contains("secret"));
     CHECK(containers_called("old").login.empty());
     CHECK(containers_called("shop", "ssh://me@host").access.at("via").front() == "ssh://me@host");
     CHECK(containers_called("shop", "tcp://host:2376").nodes.front().host == "host");

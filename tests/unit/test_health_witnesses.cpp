@@ -55,8 +55,7 @@ public:
     management::Queue queue() { return snapshot().queues->front(); }
     bool asked(std::string const& what) const
     {
-        return std::ranges::any_of(transport.asked(),
-                                   [&](auto const& one) { return one.url.find(what) != std::string::npos; });
+        return std::ranges::any_of(transport.asked(), [&](auto const& one) { return one.url.contains(what); });
     }
 
     test::FakeTransport transport;
@@ -147,7 +146,7 @@ TEST_CASE("where members cannot say it, what their leader counted does, and else
     auto const snapshot = broker.snapshot();
     CHECK_FALSE(snapshot.queues->front().online);
     CHECK(std::ranges::any_of(snapshot.gaps, [](auto const& gap) {
-        return gap.code == "QUEUE-DOWN" && gap.reason.find("cannot confirm") != std::string::npos;
+        return gap.code == "QUEUE-DOWN" && gap.reason.contains("cannot confirm");
     }));
 }
 

@@ -12,7 +12,7 @@ test::Logs refused_with(std::string const& reason, int times = 1)
 {
     test::Logs logs;
     std::string const client = " <0.9.0> (10.0.0.5:4711 -> 10.0.0.1:5672, vhost: '/', user: 'shop'";
-    auto const head = reason.find("channel exception") != std::string::npos
+    auto const head = reason.contains("channel exception")
                           ? "Channel error on connection" + client + "), channel 1:"
                           : "Error on AMQP connection" + client + ", state: running), channel 0:";
     for (int i = 0; i < times; ++i) {

@@ -266,9 +266,8 @@ struct JoinScene {
     {
         std::vector<std::string> lines;
         for (auto const& line : runner.done()) {
-            bool const changes = line.ends_with("_app") || line.find("forget_cluster_node") != std::string::npos ||
-                                 line.find("join_cluster") != std::string::npos ||
-                                 line.find(" reset") != std::string::npos;
+            bool const changes = line.ends_with("_app") || line.contains("forget_cluster_node") ||
+                                 line.contains("join_cluster") || line.contains(" reset");
             if (changes) {
                 lines.push_back(line);
             }

@@ -61,7 +61,7 @@ private:
             }
             return definitions.dump();
         }
-        return argv.back().find("messages") == std::string::npos ? "" : messages;
+        return !argv.back().contains("messages") ? "" : messages;
     }
 };
 

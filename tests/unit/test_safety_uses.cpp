@@ -41,7 +41,7 @@ struct OneQueueBroker {
 Confirms confirms_with(http::Result const& channels, std::string const& of_vhost = "{}")
 {
     return safety::confirms_in("/", [&](std::string const& path) {
-        return path.find("/channels") != std::string::npos
+        return path.contains("/channels")
                    ? channels
                    : http::Response{.status = 200, .body = fmt::format(R"({{"message_stats":{}}})", of_vhost)};
     });

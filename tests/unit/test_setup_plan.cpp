@@ -313,7 +313,7 @@ definition = { max-length = 5 }
          {std::pair{setup::to_toml(state), "x.toml"}, std::pair{setup::to_definitions(state, "4.2.5"), "x.json"}}) {
         INFO(exported.text);
         CHECK(exported.variables == std::vector<std::string>{"to-eu-password"});
-        CHECK(exported.text.find("s3cret") == std::string::npos);
+        CHECK(!exported.text.contains("s3cret"));
         auto const back = setup::expanded(
             setup::parse_setup(exported.text, {.path = path, .variables = {{"to-eu-password", {"s3cret"}}}}), {});
         auto const both = setup::plan_of(back, state, {.prune_cluster = true});
@@ -346,7 +346,7 @@ TEST_CASE("an export keeps null, fractions, and names that look like variables o
                                        {});
     CHECK(field_of(state.objects.back(), "arguments") == R"({"n":2.0,"x-max-length":1000})");
     auto const definitions = setup::to_definitions(state, "4.2.5");
-    CHECK((definitions.text.find("$${") == std::string::npos) == parameter.empty()); // RabbitMQ can import it
+    CHECK((!definitions.text.contains("$${")) == parameter.empty()); // RabbitMQ can import it
     for (auto const& [exported, path] :
          {std::pair{setup::to_toml(state), "x.toml"}, std::pair{definitions, "x.json"}}) {
         INFO(exported.text);

@@ -163,7 +163,7 @@ TEST_CASE("two open sites are reported during a switch too", "[site]")
 TEST_CASE("the metrics of a pair leave out what is not known", "[site]")
 {
     auto status = healthy_pair();
-    auto const has = [&](char const* text) { return site::metrics_of(status, {}).find(text) != std::string::npos; };
+    auto const has = [&](char const* text) { return site::metrics_of(status, {}).contains(text); };
     CHECK(has("rmqha_site_at_risk_messages{cluster=\"east+west\"} 2\n"));
     CHECK(has("rmqha_site_repeat_messages{cluster=\"east+west\"} 22\n"));
     status.queues.front().buffered.reset();

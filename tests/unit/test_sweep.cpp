@@ -127,7 +127,7 @@ bool is_gone(MemoryBroker const& broker, std::string const& /*said*/)
 
 bool is_emptied(MemoryBroker const& broker, std::string const& said)
 {
-    return broker.queues.at("q").ready.empty() || said.find("messages again") != std::string::npos;
+    return broker.queues.at("q").ready.empty() || said.contains("messages again");
 }
 
 /// One run of the program.
@@ -154,7 +154,7 @@ public:
         for (auto const& entry : std::filesystem::recursive_directory_iterator(m_folder.path())) {
             auto const path = entry.path().string();
             if (path.ends_with(".dump") || path.ends_with(".dump.part")) {
-                for (auto const& body : said.find(path) != std::string::npos ? bodies_in(path) : Bodies{}) {
+                for (auto const& body : said.contains(path) ? bodies_in(path) : Bodies{}) {
                     lost.erase(body);
                 }
             }
@@ -302,7 +302,7 @@ TEST_CASE("sweep: --save removes only what is in the file", "[sweep]")
 TEST_CASE("sweep: what a queue drops when it is given back is in a safety copy", "[sweep]")
 {
     auto const has_all = [](MemoryBroker const& broker, std::string const& said) {
-        return broker.queues.at("q").ready.size() == 4 || said.find("rmqha queue load") != std::string::npos;
+        return broker.queues.at("q").ready.size() == 4 || said.contains("rmqha queue load");
     };
     sweep({.command = "queue inspect q", .prepare = at_limit("argument"), .exits = 3, .is_true = has_all});
     sweep({.command = "queue inspect q", .prepare = at_limit("policy", "4.3.6"), .is_true = has_all});
@@ -315,7 +315,7 @@ TEST_CASE("sweep: what a queue drops when it is given back is in a safety copy",
 TEST_CASE("sweep: a dump says that it lacks what cannot be read", "[sweep]")
 {
     auto const warns = [](MemoryBroker const& /*broker*/, std::string const& said) {
-        return said.find("delayed retry") != std::string::npos;
+        return said.contains("delayed retry");
     };
     auto const* const command = "queue dump q -o FILE";
     sweep(

@@ -57,7 +57,7 @@ TEST_CASE("what is no tunnel is refused, and not quoted")
         CAPTURE(text);
         auto const error = test::error_of([&] { settings_via(text); });
         CHECK(error.code() == base::ExitCode::usage);
-        CHECK(std::string(error.what()).find("secret") == std::string::npos);
+        CHECK(!std::string(error.what()).contains("secret"));
     }
 }
 

@@ -54,7 +54,7 @@ public:
     {
         auto const peer = call(Command::peer_properties, big_endian(1, 4) + with_length("connection_name") +
                                                              with_length(options.connection_name));
-        if (peer.find(with_length("cluster_name") + with_length(cluster_name)) == std::string::npos) {
+        if (!peer.contains(with_length("cluster_name") + with_length(cluster_name))) {
             throw Failure(FailureKind::not_amqp, "the stream listener is that of another cluster");
         }
         call(Command::sasl_handshake, "");

@@ -70,8 +70,7 @@ json json_of(toml::node const& node, std::string const& path, int depth)
 /// The parser's description without what it quotes from a value.
 std::string without_values(std::string description)
 {
-    if (description.find("cannot redefine") != std::string::npos ||
-        description.find("cannot insert") != std::string::npos) {
+    if (description.contains("cannot redefine") || description.contains("cannot insert")) {
         return description; // it quotes a key
     }
     description.erase(std::min(description.find(", saw "), description.size()));
@@ -122,7 +121,7 @@ void refuse_repeated_members(std::string const& text, std::string const& path)
                 continue;
             }
             auto name = text.substr(begin + 1, at - begin - 1);
-            if (name.find('\\') != std::string::npos) {
+            if (name.contains('\\')) {
                 name = base::required_json<json>(fmt::format("\"{}\"", name)).get<std::string>();
             }
             if (!open.back().insert(name).second) {

@@ -32,7 +32,7 @@ std::string plain_document(std::string text)
 {
     constexpr std::string_view k_no_break_space = "\xC2\xA0";
     text = base::saved_text(std::move(text));
-    if (text.find(k_no_break_space) == std::string::npos) {
+    if (!text.contains(k_no_break_space)) {
         return text;
     }
     std::string plain;

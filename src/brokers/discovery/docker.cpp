@@ -38,7 +38,7 @@ public:
                 command += text_at(word, "") + " ";
             }
         }
-        auto const has = [&](char const* word) { return command.find(word) != std::string::npos; };
+        auto const has = [&](char const* word) { return command.contains(word); };
         if (has("rabbitmq-server") || has("rabbitmq/run.sh")) {
             return true;
         }
@@ -66,8 +66,7 @@ public:
         name = !name.empty() ? name : is_bitnami() ? "rabbit@localhost" : "rabbit";
         auto const host = host_name();
         bool const is_long = variable("RABBITMQ_USE_LONGNAME") == "true";
-        return name.find('@') != std::string::npos ? name
-                                                   : name + "@" + (is_long ? host : host.substr(0, host.find('.')));
+        return name.contains('@') ? name : name + "@" + (is_long ? host : host.substr(0, host.find('.')));
     }
 
     /// Host and port at which Docker publishes a port; the host is empty for all of them, the port 0 if it does not.

@@ -138,13 +138,13 @@ private:
             return named_port(*m_container, needs_tls() ? secure : plain);
         };
         auto name = variable(is_bitnami() ? "RABBITMQ_NODE_NAME" : "RABBITMQ_NODENAME", pod);
-        bool const is_usable = name.find("$(") == std::string::npos && name.find('@') != std::string::npos;
+        bool const is_usable = !name.contains("$(") && name.contains('@');
         config::Node node{.host = fmt::format("{}.{}.{}", pod, text_at(*m_set, "/spec/serviceName"), name_space()),
                           .port = port({"amqp"}, k_amqps),
                           .management_port = port({"management", "mgmt", "stats", "http-stats"}, {"management-tls"}),
                           .prometheus_port = port({"prometheus", "metrics"}, {"prometheus-tls"}),
                           .name = is_usable ? name : ""};
-        if (node.host.find("..") != std::string::npos) { // it has no service
+        if (node.host.contains("..")) { // it has no service
             node.host = pod;
         }
         return node;

@@ -37,7 +37,7 @@ void Cache::forget(std::string_view part)
 {
     std::scoped_lock const lock(m_mutex);
     ++m_generation;
-    std::erase_if(m_answers, [&](auto const& one) { return one.first.find(part) != std::string::npos; });
+    std::erase_if(m_answers, [&](auto const& one) { return one.first.contains(part); });
 }
 
 std::vector<Result> Cache::perform(std::vector<Request> const& requests, base::TimePoint deadline,

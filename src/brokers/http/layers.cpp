@@ -166,7 +166,7 @@ private:
 bool is_login_refused(Result const& result)
 {
     auto const* const response = std::get_if<Response>(&result);
-    auto const says = [&](char const* words) { return response->body.find(words) != std::string::npos; };
+    auto const says = [&](char const* words) { return response->body.contains(words); };
     return response != nullptr && response->status == 401 && (!says("not_authorised") || says("\"Login failed\""));
 }
 

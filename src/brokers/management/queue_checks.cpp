@@ -49,7 +49,7 @@ bool takes_part(RaftMember const& member)
 {
     static constexpr std::array<std::string_view, 6> k_states{"leader",   "follower",        "candidate",
                                                               "pre_vote", "await_condition", "receive_snapshot"};
-    return std::ranges::find(k_states, member.state) != k_states.end();
+    return std::ranges::contains(k_states, member.state);
 }
 
 bool has_vote(RaftMember const& member)

@@ -17,7 +17,7 @@ using HostQuery = std::function<base::Finished(std::vector<std::string>)>;
 std::string live_pid_in(HostQuery const& ask, std::string const& node, std::string const& file)
 {
     auto const found = ask({"pgrep", "-F", file, "beam"});
-    if (found.errors.find("pidfile") == std::string::npos) {
+    if (!found.errors.contains("pidfile")) {
         return found.status == 0 ? base::last_line(found.output) : "";
     }
     try {
@@ -113,7 +113,7 @@ std::vector<std::string> brokers_in(std::string const& listing, std::string cons
     std::istringstream lines(listing);
     for (std::string line; std::getline(lines, line);) {
         // RabbitMQ's tools are Erlang VMs with the same home.
-        if (line.find(home_option) != std::string::npos && line.find(" -s rabbit boot") != std::string::npos) {
+        if (line.contains(home_option) && line.contains(" -s rabbit boot")) {
             pids.push_back(line.substr(0, line.find(' ')));
         }
     }

@@ -107,7 +107,7 @@ private:
         constexpr std::size_t k_short_id = 12;
         auto const name = text_at(described, "/Config/Hostname");
         bool const is_node_named = variable_in(described, "BITNAMI_APP_NAME") == "rabbitmq" ||
-                                   variable_in(described, "RABBITMQ_NODENAME").find('@') != std::string::npos;
+                                   variable_in(described, "RABBITMQ_NODENAME").contains('@');
         return name.size() == k_short_id && text_at(described, "/Id").starts_with(name) && !is_node_named ? name : "";
     }
 

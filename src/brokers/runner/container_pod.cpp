@@ -19,7 +19,7 @@ using PodJson = nlohmann::json;
 bool has_draining_hook(PodJson const& container)
 {
     auto const hook = base::json_text(part_at(container, "/lifecycle/preStop/exec/command"));
-    return hook.find("rabbitmq-upgrade") != std::string::npos && hook.find("drain") != std::string::npos;
+    return hook.contains("rabbitmq-upgrade") && hook.contains("drain");
 }
 
 /// Maintenance mode closes the ports of clients and of the management API.
@@ -30,7 +30,7 @@ bool probes_client_port(PodJson const& container)
     if (auto const between_nodes = probe.find("25672"); between_nodes != std::string::npos) {
         probe.erase(between_nodes, 5);
     }
-    return std::ranges::any_of(k_signs, [&](char const* sign) { return probe.find(sign) != std::string::npos; });
+    return std::ranges::any_of(k_signs, [&](char const* sign) { return probe.contains(sign); });
 }
 
 /// A quantity of Kubernetes: "2Gi", "512M" or bytes.

@@ -52,7 +52,7 @@ std::optional<std::string> Environment::expanded(std::string_view text) const
     constexpr std::string_view k_name = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
     std::string value;
     char quote = 0;
-    while (!text.empty() && (quote != 0 || std::string_view(" \t;").find(text.front()) == std::string_view::npos)) {
+    while (!text.empty() && (quote != 0 || !std::string_view(" \t;").contains(text.front()))) {
         auto const letter = text.front();
         text.remove_prefix(1);
         if (letter == quote || (quote == 0 && (letter == '"' || letter == '\''))) {

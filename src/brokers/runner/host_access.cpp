@@ -43,9 +43,8 @@ void settle_program(base::Finished& finished, std::string const& node, std::stri
 {
     remove_warnings_of_sudo(finished.errors);
     auto const last = base::last_line(finished.errors);
-    bool const no_sudo =
-        finished.status == 1 && (last.starts_with("sudo: ") || last.starts_with("sudo-rs: ") ||
-                                 last.starts_with("Sorry, user ") || last.find(" sudoers file") != std::string::npos);
+    bool const no_sudo = finished.status == 1 && (last.starts_with("sudo: ") || last.starts_with("sudo-rs: ") ||
+                                                  last.starts_with("Sorry, user ") || last.contains(" sudoers file"));
     if (finished.status == 127 || (no_sudo && last.ends_with("command not found"))) {
         throw no_program(node, program);
     }

@@ -38,7 +38,7 @@ std::string main_file_at(std::string const& path)
 /// RABBITMQ_CONFIG_FILES is a directory, or a pattern for the files in one.
 std::string settings_among(std::string const& files)
 {
-    return (files.find('*') == std::string::npos ? Path(files) : Path(files).parent_path()) / k_settings_name;
+    return (!files.contains('*') ? Path(files) : Path(files).parent_path()) / k_settings_name;
 }
 
 /// The file to which `systemctl cat` shows this stream of the service to go; empty if none.
@@ -47,7 +47,7 @@ std::string file_of_stream(std::vector<std::string> const& unit, std::string con
     std::string file;
     for (auto const& line : unit) {
         if (line.starts_with(stream + "=")) {
-            file = line.find(":/") == std::string::npos ? "" : line.substr(line.find(":/") + 1);
+            file = !line.contains(":/") ? "" : line.substr(line.find(":/") + 1);
         }
     }
     return file;
@@ -225,7 +225,7 @@ bool HostPlaces::has_them_open(std::string const& node, Places const& places, st
         "find", "/proc/" + pid + "/fd", "(", "-lname", "*.wal", "-o", "-lname", "*.log", ")", "-printf", "%l\\n"};
     auto const files = lines_printed(m_access.run_all(node, {find}, deadline, stop).front());
     auto const has = [&](std::string const& text) {
-        return std::ranges::any_of(files, [&](auto const& file) { return file.find(text) != std::string::npos; });
+        return std::ranges::any_of(files, [&](auto const& file) { return file.contains(text); });
     };
     return has(places.data + "/") && (places.log_is_journal ? !has(".log") : has(places.log));
 }
@@ -260,12 +260,12 @@ void HostPlaces::ask_node(std::string const& node, Places& places, base::TimePoi
             logs.push_back(path);
         }
     }
-    if (answer.find("place boots true") != std::string::npos) { // it logs to its standard output at first
+    if (answer.contains("place boots true")) { // it logs to its standard output at first
         places.is_confirmed = false;
     } else if (places.is_confirmed && std::ranges::count(logs, places.log) == 0) {
         auto const file = logs.empty() ? "" : logs.front();
         set_log(node, places, file);
-        places.is_confirmed = places.log == file || (file.empty() && answer.find("<stdout>") != std::string::npos);
+        places.is_confirmed = places.log == file || (file.empty() && answer.contains("<stdout>"));
     }
 }
 

@@ -25,8 +25,8 @@ std::string name_of_probe_command(nlohmann::json const& command)
     std::istringstream words(line);
     for (std::string word; words >> word;) {
         auto const file = word.substr(word.rfind('/') + 1);
-        bool const is_preamble = file == "sh" || file == "bash" || word.starts_with("CMD") || word.starts_with('-') ||
-                                 word.find('=') != std::string::npos;
+        bool const is_preamble =
+            file == "sh" || file == "bash" || word.starts_with("CMD") || word.starts_with('-') || word.contains('=');
         if (program.empty() && !is_preamble) {
             program = file;
         } else if (is_broker_tool(program) && (word.starts_with("check_") || word == "ping" || word == "status")) {
@@ -51,7 +51,7 @@ std::string name_of_probe(nlohmann::json const& probe)
 std::string failed_with(std::string const& output)
 {
     constexpr std::size_t k_longest = 200;
-    if (output.find("command timed out") != std::string::npos) {
+    if (output.contains("command timed out")) {
         return "has timed out";
     }
     base::Finished said;
@@ -116,7 +116,7 @@ std::string last_probe_failure(std::string_view events)
 bool runs_broker_tool(nlohmann::json const& probe)
 {
     auto const text = base::json_text(probe);
-    return text.find("rabbitmqctl") != std::string::npos || text.find("rabbitmq-diagnostics") != std::string::npos;
+    return text.contains("rabbitmqctl") || text.contains("rabbitmq-diagnostics");
 }
 
 std::optional<Readiness> health_of_container(nlohmann::json const& described)

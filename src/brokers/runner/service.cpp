@@ -82,7 +82,7 @@ public:
         if (auto const pid = property_of(*unit, "MainPID"); pid != "0") {
             status = is_listed ? status_in(listing->output, pid)
                                : Status{.process = m_processes.state_of(node, pid, deadline, stop), .pid = pid};
-        } else if (!is_listed || listing->output.find(" beam") != std::string::npos) {
+        } else if (!is_listed || listing->output.contains(" beam")) {
             status = unknown_to_systemd(node, deadline, stop);
         }
         status.supervision = supervision_of(*unit, service);
@@ -145,7 +145,7 @@ private:
             throw base::Error(*error);
         }
         auto const& finished = std::get<base::Finished>(result);
-        if (finished.errors.find("not been booted with systemd") != std::string::npos) {
+        if (finished.errors.contains("not been booted with systemd")) {
             return std::nullopt;
         }
         Words const shown{"systemctl", "show", m_settings.service};

@@ -39,7 +39,7 @@ std::optional<std::string> logged_error(std::string const& line)
 
 bool is_end_of_start(std::string const& line)
 {
-    return line.starts_with("Crash dump is being written") || line.find(" completed with ") != std::string::npos;
+    return line.starts_with("Crash dump is being written") || line.contains(" completed with ");
 }
 
 std::string final_lines(std::string const& text)
@@ -55,9 +55,7 @@ std::string final_lines(std::string const& text)
 std::string boot_failure_in(std::string const& output)
 {
     auto lines = split_output(output);
-    auto const has_started = [](std::string const& line) {
-        return line.find("Starting broker... completed") != std::string::npos;
-    };
+    auto const has_started = [](std::string const& line) { return line.contains("Starting broker... completed"); };
     if (std::ranges::any_of(lines, [](auto const& line) { return logged_error(line) == "BOOT FAILED"; })) {
         // The journal also has the report as it went to standard error, in between.
         std::erase_if(lines, [&](auto const& line) { return !logged_error(line) && !has_started(line); });
@@ -110,7 +108,7 @@ std::optional<std::string> log_file_in(std::string_view output)
     constexpr std::string_view k_label = "\n  Logs: ";
     auto const banner = output.rfind(k_label);
     output.remove_prefix(banner == std::string_view::npos ? 0 : banner + k_label.size());
-    if (output.find("[info]") != std::string_view::npos || output.find(R"("info")") != std::string_view::npos) {
+    if (output.contains("[info]") || output.contains(R"("info")")) {
         return "";
     }
     if (banner == std::string_view::npos) {

@@ -25,7 +25,7 @@ bool needs_target_size(json const& probe)
 {
     auto text = base::json_text(probe);
     std::ranges::replace(text, '_', '-');
-    return text.find("reached-target-cluster-size") != std::string::npos;
+    return text.contains("reached-target-cluster-size");
 }
 
 /// Listeners open, and RabbitMQ counts as running, only when the node has booted. The ports of epmd and of the
@@ -38,7 +38,7 @@ bool needs_booted_node(json const& probe)
     constexpr std::array k_late_checks{"check_", "status", "await_", "curl", "wget", "health"};
     return probe.contains("httpGet") || needs_target_size(probe) ||
            (!port.is_null() && std::ranges::count(k_early_ports, base::json_text(port)) == 0) ||
-           std::ranges::any_of(k_late_checks, [&](auto check) { return command.find(check) != std::string::npos; });
+           std::ranges::any_of(k_late_checks, [&](auto check) { return command.contains(check); });
 }
 
 std::vector<std::string> config_maps_in(json const& volumes)
@@ -69,7 +69,7 @@ std::string what_blocks(json const& pod)
             auto const reason = text_at(status, "/state/waiting/reason");
             bool const is_init_loop =
                 reason == "CrashLoopBackOff" && std::string_view(list).starts_with("/status/init");
-            if (is_init_loop || reason.find("Image") != std::string::npos || reason.ends_with("Error")) {
+            if (is_init_loop || reason.contains("Image") || reason.ends_with("Error")) {
                 return fmt::format("container {}: {}", text_at(status, "/name"), reason);
             }
         }
@@ -189,7 +189,7 @@ StatefulSet read_stateful_set(SetListing const& listing, PodLayout const& layout
                     .readiness_needs_peers = needs_booted_node(part_at(container, "/readinessProbe")) ||
                                              needs_booted_node(part_at(container, "/startupProbe")),
                     .startup_needs_all = needs_target_size(part_at(container, "/startupProbe")),
-                    .hook_needs_peers = hook.find("await_online_") != std::string::npos,
+                    .hook_needs_peers = hook.contains("await_online_"),
                     .helm_release = text_at(described, "/metadata/annotations/meta.helm.sh~1release-name"),
                     .deletes_claims =
                         text_at(described, "/spec/persistentVolumeClaimRetentionPolicy/whenScaled") == "Delete",

@@ -106,7 +106,7 @@ std::string refusal_in(std::string const& messages)
                                     "Failed at step"};
     std::istringstream lines(messages);
     for (std::string line; std::getline(lines, line) && !line.starts_with("Start") && !line.starts_with("Stop");) {
-        if (std::ranges::any_of(k_refusals, [&](auto const* words) { return line.find(words) != std::string::npos; })) {
+        if (std::ranges::any_of(k_refusals, [&](auto const* words) { return line.contains(words); })) {
             return line.substr(0, line.find_last_not_of('.') + 1);
         }
     }

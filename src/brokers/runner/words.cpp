@@ -60,7 +60,7 @@ std::vector<std::string> parse_words(std::string const& text, std::string const&
             quote = quote == 0 ? c : char(0);
         } else if (c == '\\' && quote != '\'' && i + 1 < text.size()) {
             words.back() += text[++i];
-        } else if (quote != '\'' && std::string_view(quote == 0 ? "|&;<>()$`*?" : "$`").find(c) != std::string::npos) {
+        } else if (quote != '\'' && std::string_view(quote == 0 ? "|&;<>()$`*?" : "$`").contains(c)) {
             refuse(fmt::format("\"{}\" has a meaning only in a shell, and this command is run without one", c),
                    "Quote it ('...') to use it as it is, or put the command into a script.");
         } else {
@@ -101,7 +101,7 @@ std::vector<std::string> words_for(std::vector<std::string> words, std::string c
 
 std::vector<std::string> asking(std::string const& node, std::vector<std::string> argv)
 {
-    if (is_broker_tool(argv.at(0)) && node.find('@') != std::string::npos) {
+    if (is_broker_tool(argv.at(0)) && node.contains('@')) {
         argv.insert(argv.begin() + 1, {"-n", node});
     }
     return bypassing_wrapper(std::move(argv));

@@ -19,8 +19,8 @@ public:
         auto results = m_transport->perform(requests, deadline, stop);
         for (std::size_t i = 0; i < results.size(); ++i) {
             auto const* const response = std::get_if<http::Response>(&results[i]);
-            if (response != nullptr && (requests[i].url.find("/api/overview") != std::string::npos ||
-                                        requests[i].url.ends_with("/api/definitions"))) {
+            if (response != nullptr &&
+                (requests[i].url.contains("/api/overview") || requests[i].url.ends_with("/api/definitions"))) {
                 m_watch.check(response->body);
             }
         }

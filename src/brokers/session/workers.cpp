@@ -61,8 +61,7 @@ public:
         : answers({.make_transport = [&network = session.network] { return network.make_transport(); },
                    .keeps =
                        [is_shared = options.is_shared](std::string_view url) {
-                           return url.find(management::path::k_whoami) != std::string_view::npos ||
-                                  (is_shared != nullptr && is_shared(url));
+                           return url.contains(management::path::k_whoami) || (is_shared != nullptr && is_shared(url));
                        },
                    .clock = session.clock}),
           m_network(session.network),

@@ -71,7 +71,7 @@ public:
         }
         // kubectl does not notice that its connection has died, so the next request gets a new forward.
         forward.close(symptom.began);
-        if (state.errors.find("rror") != std::string::npos) {
+        if (state.errors.contains("rror")) {
             return error_in(state.errors, symptom.target);
         }
         if (symptom.began - state.opened > k_proven) {
@@ -91,7 +91,7 @@ private:
     base::TunnelError error_in(std::string const& errors, Target const& target) const
     {
         constexpr auto k_node = base::TunnelError::Cause::node_refused;
-        auto const says = [&](std::string const& words) { return errors.find(words) != std::string::npos; };
+        auto const says = [&](std::string const& words) { return errors.contains(words); };
         auto const pod = pod_of(target.host);
         if (says(fmt::format(R"(pods "{}" not found)", pod))) {
             return {k_node, fmt::format("there is no pod {}", pod),

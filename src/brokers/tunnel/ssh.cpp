@@ -178,7 +178,7 @@ private:
                 break;
             }
         }
-        return errors.find("administratively prohibited") != std::string::npos;
+        return errors.contains("administratively prohibited");
     }
 
     std::optional<base::TunnelError> test(Symptom const& symptom, base::Stop const& stop)

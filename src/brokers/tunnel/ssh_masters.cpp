@@ -35,7 +35,7 @@ std::vector<std::string> overrides_for(std::vector<std::string> const& login, ba
         for (auto const& [setting, option] :
              {std::pair("\nstdinnull yes", "-oStdinNull=no"), std::pair("\nremotecommand ", "-oRemoteCommand=none"),
               std::pair("\nrequesttty force", "-T")}) {
-            if (settings.find(setting) != std::string::npos) {
+            if (settings.contains(setting)) {
                 options.emplace_back(option);
             }
         }
@@ -59,7 +59,7 @@ Forwarder::Program master_program(std::vector<std::string> const& login)
 /// Whether ssh has ended for a reason that has nothing to do with the host, such as a /tmp without room for the socket.
 bool cannot_share(std::string const& errors)
 {
-    return errors.empty() || errors.find("/tmp/rmqha-") != std::string::npos ||
+    return errors.empty() || errors.contains("/tmp/rmqha-") ||
            errors.starts_with("cannot "); // as Forwarder says it, not ssh
 }
 

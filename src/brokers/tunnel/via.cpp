@@ -50,12 +50,11 @@ void read_proxy_login(std::string_view login, Via& via)
 
 void read_authority(std::string_view text, Via& via)
 {
-    bool const bracketed = text.starts_with('[') && text.find(']') != std::string_view::npos;
+    bool const bracketed = text.starts_with('[') && text.contains(']');
     auto const end = bracketed ? text.find(']') + 1 : std::min(text.find(':'), text.size());
     via.host = bracketed ? text.substr(1, end - 2) : text.substr(0, end);
     auto const is_allowed = [](unsigned char letter) {
-        return std::isalnum(letter) != 0 ||
-               std::string_view("-._:").find(static_cast<char>(letter)) != std::string::npos;
+        return std::isalnum(letter) != 0 || std::string_view("-._:").contains(static_cast<char>(letter));
     };
     if (via.host.empty() || via.host.starts_with('-') || !std::ranges::all_of(via.host, is_allowed)) {
         refuse_via("the host is missing, or is no host name or address");
@@ -102,7 +101,7 @@ Via parse_via(std::string_view text)
 
 std::string authority(std::string const& host, std::uint16_t port)
 {
-    auto const name = host.find(':') == std::string::npos ? host : "[" + host + "]";
+    auto const name = !host.contains(':') ? host : "[" + host + "]";
     return port == 0 ? name : fmt::format("{}:{}", name, port);
 }
 

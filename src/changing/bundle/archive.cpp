@@ -164,7 +164,7 @@ std::optional<std::vector<logs::LogInput>> logs_in(std::string const& path)
                              .node = node,
                              .extra = !name.ends_with(node + ".log"),
                              .fetch = fetch_of(path, ::gztell(file.get()), size),
-                             .is_output = name.find(node + ".log.output") != std::string::npos});
+                             .is_output = name.contains(node + ".log.output")});
         }
         ::gzseek(file.get(), static_cast<z_off_t>(padded(size)), SEEK_CUR);
     }

@@ -92,8 +92,7 @@ RestartSec=10s
 std::vector<File> files_for_systemd(Cluster const& cluster, Secrets const& secrets)
 {
     // Erlang takes a name with dots only when all nodes use long names.
-    bool const long_names =
-        std::ranges::any_of(cluster.hosts, [](auto const& host) { return host.find('.') != std::string::npos; });
+    bool const long_names = std::ranges::any_of(cluster.hosts, [](auto const& host) { return host.contains('.'); });
     std::vector<File> files{
         {"install",
          filled(k_install, {{"name", cluster.name},

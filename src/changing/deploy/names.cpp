@@ -13,9 +13,7 @@ void require_name(std::string const& what, std::string const& text, std::string_
     constexpr std::string_view k_letters = "abcdefghijklmnopqrstuvwxyz0123456789-";
     bool const good =
         !text.empty() && text.size() <= 253 && text.front() != '-' && text.front() != '.' && text.back() != '-' &&
-        std::ranges::all_of(text, [&](char letter) {
-            return k_letters.find(letter) != std::string_view::npos || more.find(letter) != std::string_view::npos;
-        });
+        std::ranges::all_of(text, [&](char letter) { return k_letters.contains(letter) || more.contains(letter); });
     if (!good) {
         throw base::Error(base::ExitCode::usage, fmt::format("{} \"{}\": not a valid name", what, text),
                           fmt::format("Use lower-case letters, digits and hyphens{}.",

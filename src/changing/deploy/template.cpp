@@ -68,7 +68,7 @@ std::string without_last_line_end(std::string text)
 std::string yaml_text(std::string const& name)
 {
     constexpr std::array<std::string_view, 9> k_words{"y", "n", "yes", "no", "on", "off", "true", "false", "null"};
-    bool const plain = name.find_first_of("0123456789") != 0 && std::ranges::find(k_words, name) == k_words.end();
+    bool const plain = name.find_first_of("0123456789") != 0 && !std::ranges::contains(k_words, name);
     return plain ? name : '"' + name + '"';
 }
 

@@ -38,7 +38,7 @@ bool has_erlang_terms(std::string_view text)
 {
     while (!text.empty()) {
         auto const line = take_conf_line(text);
-        if (line.substr(0, line.find('%')).find('{') != std::string_view::npos) {
+        if (line.substr(0, line.find('%')).contains('{')) {
             return true;
         }
     }
@@ -56,8 +56,7 @@ void add_config_file(NodeConfig& config, std::string const& file, std::string_vi
     auto const settings = settings_in(file, text);
     config.settings.insert(config.settings.end(), settings.begin(), settings.end());
     while (!text.empty()) {
-        if (auto const line = take_conf_line(text);
-            line.starts_with("include ") && line.find('=') == std::string_view::npos) {
+        if (auto const line = take_conf_line(text); line.starts_with("include ") && !line.contains('=')) {
             config.unchecked.push_back({std::string(trimmed(line.substr(line.find(' ')))),
                                         "files that rabbitmq.conf includes are not checked"});
         }

@@ -451,7 +451,7 @@ LinkCount link_count_in(procedure::Journal::Line const& line)
         count.owner = static_cast<LinkOwner>(owner);
     } else if (!line.reason.starts_with("shovel ")) { // older files have the owner only in its label
         count.owner = LinkOwner::upstream;
-    } else if (line.reason.find(" in vhost ") == std::string::npos) {
+    } else if (!line.reason.contains(" in vhost ")) {
         count.owner = LinkOwner::static_shovel;
     }
     return count;

@@ -146,7 +146,7 @@ void add_changed_behavior(Crossing const& step, audit::Findings& out)
         }
         audit::Seen clients;
         for (auto const& connection : *connections) {
-            if (connection.protocol.find(change.protocol) != std::string::npos) {
+            if (connection.protocol.contains(change.protocol)) {
                 clients.add(client_label(connection));
             }
         }

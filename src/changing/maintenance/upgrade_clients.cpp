@@ -80,7 +80,7 @@ void add_amqp_1_0(Crossing const& step, audit::Findings& out)
     }
     audit::Seen clients;
     for (auto const& connection : *connections) {
-        if (connection.protocol.find("AMQP 1") != std::string::npos) {
+        if (connection.protocol.contains("AMQP 1")) {
             clients.add(client_label(connection));
         }
     }

@@ -24,8 +24,7 @@ release::RemovedSetting const* note_on_setting(Crossing const& step, std::string
             continue;
         }
         for (auto const& removed : release.settings) {
-            bool const same =
-                removed.key.starts_with('.') ? key.find(removed.key) != std::string_view::npos : key == removed.key;
+            bool const same = removed.key.starts_with('.') ? key.contains(removed.key) : key == removed.key;
             if (same && (removed.value.empty() || removed.value == value)) {
                 return &removed;
             }

@@ -146,7 +146,7 @@ bool get_target(session::Session& target, Facts& facts)
     facts.nodes = std::max(read_node_count(settings), target.settings().nodes.size());
     facts.may_set_policies = may_set_policies(api);
     auto const names = api.value(management::read_names(vhosts), "vhosts");
-    if (std::ranges::find(names, vhost) == names.end()) {
+    if (!std::ranges::contains(names, vhost)) {
         facts.target = {.version = api.get(management::path::k_overview, management::read_overview, "overview").version,
                         .vhost = vhost};
         return false;

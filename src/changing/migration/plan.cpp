@@ -384,7 +384,7 @@ private:
 
 bool QueueVerdict::is_down() const
 {
-    return std::ranges::find(reasons, k_queue_down, &Reason::key) != reasons.end();
+    return std::ranges::contains(reasons, k_queue_down, &Reason::key);
 }
 
 Plan plan_of(Facts const& facts, PlanOptions const& options)

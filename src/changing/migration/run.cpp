@@ -114,7 +114,7 @@ std::vector<std::string> ready_queues(Plan const& plan)
         } else if (one.is_candidate() && !one.is_down()) {
             std::vector<std::string_view> keys;
             for (auto const& reason : one.reasons) {
-                if (reason.verdict != Verdict::ready && std::ranges::find(keys, reason.key) == keys.end()) {
+                if (reason.verdict != Verdict::ready && !std::ranges::contains(keys, reason.key)) {
                     keys.emplace_back(reason.key);
                 }
             }

@@ -30,7 +30,7 @@ Test meant_by(session::Session& session, Choice const& choice)
         filter.pattern = policy::Pattern(choice.pattern);
     }
     return [filter, names = choice.names](management::Queue const& queue) {
-        return is_named_by(queue, filter) && (names.empty() || std::ranges::find(names, queue.name) != names.end());
+        return is_named_by(queue, filter) && (names.empty() || std::ranges::contains(names, queue.name));
     };
 }
 
@@ -59,7 +59,7 @@ std::vector<Listed> chosen_queues(session::Session& session, View const& view, C
         }
     }
     for (auto const& name : choice.names) {
-        if (!choice.if_exists && std::ranges::find(known, name) == known.end()) {
+        if (!choice.if_exists && !std::ranges::contains(known, name)) {
             throw base::Error(
                 base::ExitCode::no, fmt::format(R"(queue "{}" in vhost "{}": no such queue)", name, vhost),
                 "See `rmqha queue list`, or choose the vhost with --vhost." + base::did_you_mean(name, known));

@@ -27,9 +27,7 @@ constexpr std::uint64_t k_most_bytes_at_once = std::uint64_t{256} << 20U; ///< u
 /// Whether the queue's members are as the step wants them; one added is online. The statistics take seconds to say so.
 bool has_members_of(session::Management& api, management::Queue const& queue, RepairStep const& step)
 {
-    auto const contains = [&](std::vector<std::string> const& list) {
-        return std::ranges::find(list, step.node) != list.end();
-    };
+    auto const contains = [&](std::vector<std::string> const& list) { return std::ranges::contains(list, step.node); };
     auto const now = api.get(path_of(queue), management::read_queue, health::queue_label(queue));
     return step.kind == RepairStep::Kind::add ? contains(now.members) && now.online && contains(*now.online)
                                               : !contains(now.members);
@@ -54,8 +52,7 @@ std::uint64_t bytes_to_copy(session::Management& api, management::Queue const& q
 bool is_yet_to_settle(base::Error const& problem)
 {
     std::string_view const text = problem.what();
-    return text.find("cluster_change_not_permitted") != std::string_view::npos ||
-           text.find("out_of_sync_replica") != std::string_view::npos;
+    return text.contains("cluster_change_not_permitted") || text.contains("out_of_sync_replica");
 }
 
 /// False only if the broker says that it has no such resource.

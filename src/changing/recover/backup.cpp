@@ -30,7 +30,7 @@ bool only_vanished_files(base::Finished const& finished, std::string const& dire
 {
     std::istringstream lines(finished.errors);
     for (std::string line; std::getline(lines, line);) {
-        if (!line.ends_with("No such file or directory") || line.find(directory + "/") == std::string::npos) {
+        if (!line.ends_with("No such file or directory") || !line.contains(directory + "/")) {
             return false;
         }
     }

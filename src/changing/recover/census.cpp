@@ -150,7 +150,7 @@ ReplicaGroup const* Census::find(ReplicaGroup::Kind kind) const
 
 bool ReplicaGroup::has_leader() const
 {
-    return std::ranges::find(members, Replica::State::leader, &Replica::state) != members.end();
+    return std::ranges::contains(members, Replica::State::leader, &Replica::state);
 }
 
 std::map<QueueKey, ReplicaGroup const*> Census::queues() const

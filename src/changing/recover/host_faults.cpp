@@ -73,7 +73,7 @@ void add_host_faults(Facts& facts, runner::Runner& runner, base::TimePoint deadl
         auto const query = [&](Words argv) {
             return run_on_files(runner, node, std::move(argv), deadline, stop).value_or(base::Finished{}).output;
         };
-        if (node.life.was_denied || node.last_words.find("eacces") != std::string::npos) {
+        if (node.life.was_denied || node.last_words.contains("eacces")) {
             node.owner = owner_of_home(runner, node, deadline, stop);
             add_files_of_root(node, query);
         }

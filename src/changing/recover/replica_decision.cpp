@@ -31,7 +31,7 @@ Groups groups_where(Census const& census, Test test)
 
 bool has_kind(Groups const& groups, GroupKind kind)
 {
-    return std::ranges::find(groups, kind, &ReplicaGroup::kind) != groups.end();
+    return std::ranges::contains(groups, kind, &ReplicaGroup::kind);
 }
 
 /// The nodes whose members must take part: a node in maintenance mode has stopped its own.

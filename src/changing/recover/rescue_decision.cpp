@@ -237,7 +237,7 @@ std::optional<Stuck> stuck_at_functions(Facts const& survivors, std::vector<Step
             auto const* const argv = std::get_if<std::vector<std::string>>(&command.what);
             for (auto const& function : survivors.census->missing_functions) {
                 auto const name = function.substr(function.find(':') + 1); // some are called through rpc:call()
-                if (argv != nullptr && argv->size() > 2 && argv->at(2).find(name) != std::string::npos) {
+                if (argv != nullptr && argv->size() > 2 && argv->at(2).contains(name)) {
                     return Stuck{step.node,
                                  fmt::format("this RabbitMQ lacks the function {}, which the step \"{}\" needs",
                                              function, step.code),

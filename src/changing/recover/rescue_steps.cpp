@@ -177,7 +177,7 @@ Step give_up_step(Facts const& facts, RescueOptions const& options, RescuePlan c
     if (version && release::find_release(version->series) == nullptr) { // the steps call its internal functions
         step.loss += "; possibly more, as this has not been tested with RabbitMQ " + to_string(version->series);
     }
-    if (!was_forced(tried) && std::ranges::find(plan, PlanOutcome::forced, &GroupPlan::outcome) != plan.end()) {
+    if (!was_forced(tried) && std::ranges::contains(plan, PlanOutcome::forced, &GroupPlan::outcome)) {
         add_backups(step, facts, options);
     }
     add_fencing(step, facts, options);

@@ -102,7 +102,7 @@ bool delete_guest(session::Session& session, Account const& admin,
     session::Management api(session, session.settings(), credentials, session.deadline(k_setup_time));
     api.get(management::path::k_whoami, management::read_whoami, fmt::format("login as \"{}\"", admin.name));
     auto const users = api.get(management::path::k_users, management::read_users, "users");
-    if (std::ranges::find(users, "guest", &User::name) == users.end()) {
+    if (!std::ranges::contains(users, "guest", &User::name)) {
         return false;
     }
     auto const connections = get_usage(api).by_user;

@@ -137,7 +137,7 @@ std::vector<std::pair<std::string, std::string>> assignable_keys(NamedKind const
 {
     std::vector<std::pair<std::string, std::string>> keys;
     for (auto const& item : k_usual_items) {
-        if (fmt::format(" {} ", item.kinds).find(fmt::format(" {} ", kind.word)) != std::string::npos) {
+        if (fmt::format(" {} ", item.kinds).contains(fmt::format(" {} ", kind.word))) {
             keys.emplace_back(item.key, item.help);
         }
     }

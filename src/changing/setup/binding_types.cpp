@@ -28,8 +28,7 @@ ArgumentTypes argument_types(Object const& binding)
 bool has_placeholder(Identity const& binding)
 {
     auto const& arguments = binding.names.back();
-    return arguments.find(R"(:"undefined")") != std::string::npos ||
-           arguments.find(R"("Not UTF-8, base64 is: )") != std::string::npos;
+    return arguments.contains(R"(:"undefined")") || arguments.contains(R"("Not UTF-8, base64 is: )");
 }
 
 std::vector<Identity> drop_needless_keys(Desired& state)

@@ -164,7 +164,7 @@ void check_word(std::string const& word, Member const& member, std::string const
         words.emplace_back(member.words.substr(at, end - at));
         at = end + 1;
     }
-    if (std::ranges::find(words, word) == words.end()) {
+    if (!std::ranges::contains(words, word)) {
         throw Error(ExitCode::data,
                     fmt::format("{}: {}: \"{}\" must be one of {}", place, member.name, word, fmt::join(words, ", ")),
                     fmt::format("Choose one of these.{}", base::did_you_mean(word, words)));

@@ -16,7 +16,7 @@ using topology::Owner;
 bool has_internal_purpose(Object const& object)
 {
     auto const arguments = object.fields.find("arguments");
-    return arguments != object.fields.end() && arguments->second.find("\"x-internal-purpose\":") != std::string::npos;
+    return arguments != object.fields.end() && arguments->second.contains("\"x-internal-purpose\":");
 }
 
 bool is_of_site_pair(Identity const& id)

@@ -29,9 +29,8 @@ std::string way_to(std::string_view plugin)
 /// Whether it may be there: "federation", also as a part of others: rabbitmq_federation_management brings it with it.
 bool has_plugin(Abilities const& abilities, std::string_view word)
 {
-    return abilities.plugins.empty() || std::ranges::any_of(abilities.plugins, [&](std::string const& name) {
-               return name.find(word) != std::string::npos;
-           });
+    return abilities.plugins.empty() ||
+           std::ranges::any_of(abilities.plugins, [&](std::string const& name) { return name.contains(word); });
 }
 
 /// The plugin that a parameter's component or a policy's key is of; empty: none that is known.

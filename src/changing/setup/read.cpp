@@ -183,7 +183,7 @@ private:
         std::ranges::transform(forms(), std::back_inserter(known),
                                [](Form const& form) { return std::string(form.list); });
         for (auto const& [name, value] : m_root.items()) {
-            if (!m_version.empty() || name == "schema_version" || std::ranges::find(known, name) != known.end()) {
+            if (!m_version.empty() || name == "schema_version" || std::ranges::contains(known, name)) {
                 continue;
             }
             if (m_entries.strict) {

@@ -58,8 +58,7 @@ std::string refusal_in_words(http::Response const& response)
     if ((response.status == 404 && (words.empty() || words == "Not Found")) || response.status == 405) {
         return "not supported by this broker";
     }
-    if (words.find("credential_validation_failed") != std::string::npos ||
-        words.find("credential valid") != std::string::npos) {
+    if (words.contains("credential_validation_failed") || words.contains("credential valid")) {
         return "the password does not meet the broker's rules (credential_validator in rabbitmq.conf)";
     }
     return words.empty() ? fmt::format("HTTP status {}", response.status) : policy::refusal_in_words(words);

@@ -110,8 +110,7 @@ bool is_selected(Selector const& selector, Object const& object)
 
 bool is_shown(Member const& member)
 {
-    return member.name.find("password") == std::string_view::npos && member.name != "hashing_algorithm" &&
-           member.name != "properties_key";
+    return !member.name.contains("password") && member.name != "hashing_algorithm" && member.name != "properties_key";
 }
 
 } // namespace

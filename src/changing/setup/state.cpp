@@ -204,8 +204,7 @@ ClusterState get_setup(session::Management& api, policy::Checkpoint const& check
     auto const body = api.get_text(k_definitions, "definitions");
     for (auto const* const list :
          {"users", "permissions", "parameters", "policies", "exchanges", "queues", "bindings"}) {
-        if (body.find(fmt::format(R"("{}")", list)) == std::string::npos &&
-            body.find(R"("vhosts")") != std::string::npos) {
+        if (!body.contains(fmt::format(R"("{}")", list)) && body.contains(R"("vhosts")")) {
             api.fail(management::unreadable(fmt::format("definitions with a list of {}", list)), "definitions");
         }
     }

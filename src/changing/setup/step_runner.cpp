@@ -224,7 +224,7 @@ void StepRunner::start_parameters(Step const& step)
     for (auto const& parameter : step.objects) {
         auto const& value = field_of(parameter, "value");
         auto const missing = std::ranges::find_if(
-            m_undeclared, [&value](std::string const& name) { return value.find(':' + name) != std::string::npos; });
+            m_undeclared, [&value](std::string const& name) { return value.contains(':' + name); });
         if (missing == m_undeclared.end()) {
             ready.push_back(parameter);
         } else {

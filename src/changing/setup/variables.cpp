@@ -32,9 +32,8 @@ bool is_encoded(std::string_view text, std::string_view allowed)
     };
     for (std::size_t at = 0; at < text.size(); ++at) {
         auto const c = static_cast<unsigned char>(text[at]);
-        bool const plain = (c < 0x80 && std::isalnum(c) != 0) ||
-                           std::string_view("-._~!$'()*,;=").find(text[at]) != std::string_view::npos ||
-                           allowed.find(text[at]) != std::string_view::npos;
+        bool const plain = (c < 0x80 && std::isalnum(c) != 0) || std::string_view("-._~!$'()*,;=").contains(text[at]) ||
+                           allowed.contains(text[at]);
         if (!plain && !(c == '%' && is_hex(at + 1) && is_hex(at + 2))) {
             return false;
         }
@@ -49,7 +48,7 @@ std::string encoded_for(std::string const& value, std::string_view before, std::
         return value;
     }
     before.remove_prefix(before.find("//") + 2);
-    auto const has = [&before](char c) { return before.find(c) != std::string_view::npos; };
+    auto const has = [&before](char c) { return before.contains(c); };
     auto const unless_valid = [&value](std::string_view allowed) {
         return is_encoded(value, allowed) ? value : base::percent_encoded(value);
     };
@@ -59,7 +58,7 @@ std::string encoded_for(std::string const& value, std::string_view before, std::
     if (has('/')) {
         return unless_valid("&+:@");
     }
-    if (has('@') || after.substr(0, after.find('/')).find('@') == std::string_view::npos) {
+    if (has('@') || !after.substr(0, after.find('/')).contains('@')) {
         return value; // host and port
     }
     return unless_valid(!has(':') && after.starts_with('@') ? "&+:" : "&+"); // "user:password" may be one value
@@ -73,7 +72,7 @@ public:
     void fill(json& value, std::string const& name)
     {
         if (value.is_string()) {
-            if (auto const& text = value.get_ref<std::string const&>(); text.find("${") != std::string::npos) {
+            if (auto const& text = value.get_ref<std::string const&>(); text.contains("${")) {
                 value = filled(text, name);
             }
         } else if (value.is_structured()) {

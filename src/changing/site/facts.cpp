@@ -23,15 +23,14 @@ SiteFacts inspect(Site& site, Record const& record)
     auto const listening =
         management::read_listeners(site.api().get(management::path::k_listeners, std::chrono::seconds(5)));
     auto const* const listeners = management::value_of(listening); // without statistics, it may have any
-    SiteFacts facts{
-        .name = site.name(),
-        .user = site.user(),
-        .cluster_name = overview.cluster_name,
-        .has_cluster_name = site.parameter("cluster_name").has_value(),
-        .has_mqtt = listeners == nullptr ||
-                    std::ranges::any_of(*listeners,
-                                        [](auto const& one) { return one.protocol.find("mqtt") != std::string::npos; }),
-        .state = setup::get_exact_setup(site.session(), site.api())};
+    SiteFacts facts{.name = site.name(),
+                    .user = site.user(),
+                    .cluster_name = overview.cluster_name,
+                    .has_cluster_name = site.parameter("cluster_name").has_value(),
+                    .has_mqtt =
+                        listeners == nullptr ||
+                        std::ranges::any_of(*listeners, [](auto const& one) { return one.protocol.contains("mqtt"); }),
+                    .state = setup::get_exact_setup(site.session(), site.api())};
     facts.state.abilities = setup::get_abilities(site.api());
     policy::Pattern const pattern(record.vhost_pattern);
     auto names = setup::vhosts_of(facts.state.setup);

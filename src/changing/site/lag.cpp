@@ -7,6 +7,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <ranges>
+
 namespace rmqha::site {
 
 std::optional<Lag> lag_in(std::string const& queue_json)
@@ -21,9 +23,7 @@ std::optional<Lag> lag_in(std::string const& queue_json)
     }
     auto const now = lengths.rbegin()->first;
     std::optional<Lag> lag;
-    // NOLINTNEXTLINE(modernize-loop-convert): clang 14 cannot parse the views of this library
-    for (auto sample = lengths.rbegin(); sample != lengths.rend(); ++sample) {
-        auto const [time, length] = *sample;
+    for (auto const& [time, length] : lengths | std::views::reverse) {
         if (length == 0 || length + acknowledged[time] <= acknowledged[now]) {
             return lag;
         }

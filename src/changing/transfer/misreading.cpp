@@ -46,8 +46,7 @@ std::string unwrapped(Selection::Condition const& condition)
     if (!condition.pattern) {
         value.erase(value.find_last_not_of(" ;") + 1);
     }
-    bool const is_list =
-        is_in('[', ']') && value.find_first_of("[]-", 1) == value.size() - 1 && value.find(',') != std::string::npos;
+    bool const is_list = is_in('[', ']') && value.find_first_of("[]-", 1) == value.size() - 1 && value.contains(',');
     bool const is_wrapped =
         condition.pattern ? is_list || is_in('/', '/') : is_in('(', ')') || is_in('[', ']') || is_in('{', '}');
     return is_wrapped ? value.substr(1, value.size() - 2) : value;
@@ -58,9 +57,7 @@ std::string expression_of(std::string const& glob)
 {
     std::string expression;
     for (char const letter : glob) {
-        expression += letter == '*'                                                          ? "."
-                      : std::string_view("\\^$.|?+()[]{}").find(letter) != std::string::npos ? "\\"
-                                                                                             : "";
+        expression += letter == '*' ? "." : std::string_view("\\^$.|?+()[]{}").contains(letter) ? "\\" : "";
         expression += letter;
     }
     return expression;
@@ -119,9 +116,7 @@ std::optional<Reading> split_reading(Selection::Condition const& condition, std:
         }
         return reading;
     }
-    auto const has_blank = [](std::string const& part) {
-        return unquoted(part) == part && part.find(' ') != std::string::npos;
-    };
+    auto const has_blank = [](std::string const& part) { return unquoted(part) == part && part.contains(' '); };
     auto const field = condition.field.name();
     bool const is_text = field == "body" || (separator == " " && field.starts_with("header.")) ||
                          (is_list && std::ranges::any_of(parts, has_blank));
@@ -155,7 +150,7 @@ std::optional<Reading> wildcard_reading(Selection::Condition const& condition, s
                    : std::optional(Reading{problem, {{with_value(condition, core, true)}}, true});
     }
     auto const glob = (begin > 0 ? "*" : "") + core + (value.back() == '%' ? "*" : "");
-    if (glob.find('*') == std::string::npos) {
+    if (!glob.contains('*')) {
         return std::nullopt;
     }
     return Reading{core == value ? R"("*" is no wildcard)" : problem,

@@ -50,9 +50,7 @@ std::string probed_type(session::Amqp& amqp, std::string const& queue)
         channel.consume(queue, {.arguments = {{"x-stream-offset", {std::string("next")}}}}, deadline);
         channel.reopen(deadline); // a stream, on a broker with a default prefetch limit
     });
-    auto const says = [&](std::string_view part) {
-        return std::string_view(refusal->what()).find(part) != std::string_view::npos;
-    };
+    auto const says = [&](std::string_view part) { return std::string_view(refusal->what()).contains(part); };
     if (!refusal || says("prefetch count is not set") || says("replica on the local node")) {
         return "stream";
     }
@@ -118,7 +116,7 @@ QueueFacts inspect_for_reading(session::Session& session, session::Amqp& amqp, s
 
 bool is_shared_request(std::string_view url)
 {
-    auto const has = [&](std::string_view part) { return url.find(part) != std::string_view::npos; };
+    auto const has = [&](std::string_view part) { return url.contains(part); };
     return has("/api/policies/") || has("/api/operator-policies/") || has("/api/topic-permissions/") ||
            url.ends_with("/connections?columns=protocol") ||
            (has("/api/exchanges/") && !url.ends_with("/bindings/destination"));
@@ -254,7 +252,7 @@ base::Told<std::size_t> amqp10_connections(session::Session& session, bool strea
 bool has_tag(session::Session& session, std::string const& tag)
 {
     auto const tags = management::tags(optional_answer(session, management::path::k_whoami));
-    return std::ranges::find(tags, tag) != tags.end();
+    return std::ranges::contains(tags, tag);
 }
 
 } // namespace rmqha::transfer

@@ -239,7 +239,7 @@ std::optional<Hazard> expiry_hazard(Comparison const& queues, std::string const&
 
 std::string size_remedy(std::string const& failure)
 {
-    return failure.find("is larger than") == std::string::npos
+    return !failure.contains("is larger than")
                ? ""
                : "Raise max_message_size in rabbitmq.conf of the target's nodes and restart them, then run the same "
                  "command again.";

@@ -12,8 +12,7 @@ bool survives_wrapper(std::string_view argument)
         char const c = argument[i];
         bool const is_last = i + 1 == argument.size();
         // Regular expressions pass: the shell keeps a final "$", and a backslash before an ordinary character.
-        bool const escapes =
-            c == '\\' && (is_last || std::string_view("$\"\\").find(argument[i + 1]) != std::string_view::npos);
+        bool const escapes = c == '\\' && (is_last || std::string_view("$\"\\").contains(argument[i + 1]));
         if (c == '`' || (c == '$' && !is_last) || escapes || static_cast<unsigned char>(c) < ' ') {
             return false;
         }

@@ -15,7 +15,7 @@ constexpr std::array<char const*, 4> k_names{"RMQHA_PASSWORD", "RMQHA_URI", "AMQ
 
 bool holds_login(std::string_view name)
 {
-    return std::ranges::find(k_names, name) != k_names.end();
+    return std::ranges::contains(k_names, name);
 }
 
 std::vector<std::string> login_variables()

@@ -13,11 +13,11 @@ std::string escaped_pattern(std::string_view text, Escaping escaping)
     std::string pattern;
     for (char const c : text) {
         auto const byte = static_cast<unsigned char>(c);
-        bool const is_plain = std::isalnum(byte) != 0 || std::string_view("_-/.").find(c) != std::string_view::npos;
+        bool const is_plain = std::isalnum(byte) != 0 || std::string_view("_-/.").contains(c);
         if (byte < ' ' || (escaping == Escaping::plain_ascii && !is_plain)) {
             pattern += fmt::format("\\x{:02x}", byte);
         } else {
-            pattern += std::string_view(R"(\^$.|?*+()[]{})").find(c) == std::string_view::npos ? "" : "\\";
+            pattern += !std::string_view(R"(\^$.|?*+()[]{})").contains(c) ? "" : "\\";
             pattern += c;
         }
     }

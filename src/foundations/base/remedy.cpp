@@ -13,7 +13,7 @@ namespace {
 
 bool begins_word(std::string_view text, std::size_t at)
 {
-    return at == 0 || std::string_view(" \n(`").find(text[at - 1]) != std::string_view::npos;
+    return at == 0 || std::string_view(" \n(`").contains(text[at - 1]);
 }
 
 /// Past the end of what a shell would take as one quoted word; an apostrophe within a word begins none.
@@ -44,7 +44,7 @@ std::size_t own_command(std::string_view text)
 /// The options that a command lacks; `line` begins with the command.
 std::string missing_options(std::string_view line, Reach const& reach)
 {
-    auto const has = [line](std::string_view option) { return line.find(option) != std::string_view::npos; };
+    auto const has = [line](std::string_view option) { return line.contains(option); };
     if (has(" --context ") || has(" --context=") || has(" --node ")) {
         return "";
     }
@@ -96,7 +96,7 @@ std::size_t command_size(std::string_view text)
             break;
         }
         size = end;
-        if (std::string_view(",;.:)").find(text[end - 1]) != std::string_view::npos) {
+        if (std::string_view(",;.:)").contains(text[end - 1])) {
             break;
         }
     }

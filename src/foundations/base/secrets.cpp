@@ -13,7 +13,7 @@ constexpr auto k_nowhere = std::string_view::npos;
 
 bool is_among(std::string_view word, std::initializer_list<std::string_view> words)
 {
-    return std::ranges::find(words, word) != words.end();
+    return std::ranges::contains(words, word);
 }
 
 bool ends_with_any(std::string_view text, std::initializer_list<std::string_view> ends)

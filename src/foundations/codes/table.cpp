@@ -29,7 +29,7 @@ Source source_of(Fact fact)
 
 bool Row::depends_on(Fact fact) const
 {
-    return std::ranges::find(needs, fact) != needs.end();
+    return std::ranges::contains(needs, fact);
 }
 
 std::span<Row const> rows()

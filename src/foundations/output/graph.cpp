@@ -37,7 +37,7 @@ std::string mermaid_label(std::vector<std::string> const& lines)
         auto const text = escaped(line);
         for (std::size_t at = 0; at < text.size(); ++at) {
             auto const c = static_cast<unsigned char>(text[at]);
-            bool const joins = std::string_view(".-_/").find(text[at]) != std::string_view::npos && at > 0 &&
+            bool const joins = std::string_view(".-_/").contains(text[at]) && at > 0 &&
                                is_plain(static_cast<unsigned char>(text[at - 1])) &&
                                is_plain(static_cast<unsigned char>(text[at + 1]));
             label += is_plain(c) || c == ' ' || c == ',' || joins ? std::string{text[at]} : fmt::format("#{};", c);

@@ -24,7 +24,7 @@ std::string column_key(std::string name)
 std::string csv_text(std::string text)
 {
     auto const first = text.find_first_not_of(' ');
-    if (first != std::string::npos && std::string_view("=+-@\t\r\n'").find(text[first]) != std::string_view::npos) {
+    if (first != std::string::npos && std::string_view("=+-@\t\r\n'").contains(text[first])) {
         text.insert(0, 1, '\'');
     }
     if (text.find_first_of(",;\"\t\r\n") == std::string::npos) { // many locales separate by semicolons

@@ -18,7 +18,7 @@ bool has(Version const& version, Feature feature)
             bool const reached = release.series < series || version.patch.value_or(0) >= added.patch;
             found = found || (added.feature == feature && reached);
         }
-        found = found && std::ranges::find(release.removes, feature) == release.removes.end();
+        found = found && !std::ranges::contains(release.removes, feature);
     }
     return found;
 }

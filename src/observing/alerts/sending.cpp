@@ -27,7 +27,7 @@ std::string shown(std::string const& url)
 bool is_own_answer(std::string const& body)
 {
     return body.find_first_not_of(" \t\r\n") == std::string::npos ||
-           (body.starts_with('{') && body.find("\"success\"") != std::string::npos);
+           (body.starts_with('{') && body.contains("\"success\""));
 }
 
 /// Empty when it was taken.

@@ -16,7 +16,7 @@ constexpr std::size_t k_most_closed = 5; ///< connections in one remedy
 
 void add_once(std::vector<std::string>& names, std::string const& name)
 {
-    if (!name.empty() && std::ranges::find(names, name) == names.end()) {
+    if (!name.empty() && !std::ranges::contains(names, name)) {
         names.push_back(name);
     }
 }

@@ -67,7 +67,7 @@ Problem upstream_problem(std::vector<Link const*> const& links)
     } else if (first.state == Link::State::missing) {
         state = "is missing, though a policy federates it";
         remedy = "define the upstream that the policy names, or correct the policy: " + list;
-    } else if (first.error.find("inequivalent arg") != std::string::npos) {
+    } else if (first.error.contains("inequivalent arg")) {
         remedy =
             "its queue at the upstream was declared with other settings: undo the last change of the upstream, and let "
             "the link empty that queue: " +

@@ -27,7 +27,7 @@ std::optional<std::string> vhost_in(std::string const& uri, Addresses const& loc
     auto const path = std::min(rest.find('/'), rest.size());
     auto address = rest.substr(0, path);
     address.erase(0, address.rfind('@') + 1); // npos + 1 is 0
-    if (!address.empty() && (address.find(':') == std::string::npos || address.ends_with(']'))) {
+    if (!address.empty() && (!address.contains(':') || address.ends_with(']'))) {
         address += uri.starts_with("amqps") ? ":5671" : ":5672";
     }
     if (!address.empty() && !local.contains(address)) {

@@ -72,8 +72,8 @@ std::optional<management::Problem> add_usage(std::vector<UsageLimit>& limits, Cl
         limit.used = usage[{limit.is_of_user, limit.owner, limit.key}];
         // Without the tag monitoring, the connections of other users are not listed.
         auto const shows_it = [&](std::string const& failure) {
-            return failure.find("access to vhost '" + limit.owner + "' refused") != std::string::npos &&
-                   failure.find("connection limit (") != std::string::npos;
+            return failure.contains("access to vhost '" + limit.owner + "' refused") &&
+                   failure.contains("connection limit (");
         };
         if (!limit.is_of_user && limit.key == k_connections && std::ranges::any_of(cluster.login_failures, shows_it)) {
             limit.used = std::max(limit.used, limit.most);

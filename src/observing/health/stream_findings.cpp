@@ -32,7 +32,7 @@ std::optional<Finding> unreadable(Queue const& stream, Snapshot const& snapshot)
 {
     auto const is_in = [&](std::string const& name, std::initializer_list<NodeState> states) {
         auto const node = std::ranges::find(snapshot.nodes, name, &Node::name);
-        return node != snapshot.nodes.end() && std::ranges::find(states, node->state) != states.end();
+        return node != snapshot.nodes.end() && std::ranges::contains(states, node->state);
     };
     auto const refuses = [&](auto const& name) { return is_in(name, {NodeState::draining, NodeState::unreachable}); };
     auto const drained = [&](auto const& name) { return is_in(name, {NodeState::draining}); };

@@ -52,7 +52,7 @@ std::vector<std::string> unknown_in(std::vector<Finding> const& findings)
         if (auto const* const row = codes::find(finding.code); word.empty()) {
             word = row != nullptr ? row->topics.front() : std::string_view(finding.code);
         }
-        if (finding.severity == Severity::unknown && std::ranges::find(words, word) == words.end()) {
+        if (finding.severity == Severity::unknown && !std::ranges::contains(words, word)) {
             words.emplace_back(word);
         }
     }
@@ -65,7 +65,7 @@ std::vector<std::string> unchecked_in(std::vector<Finding> const& findings)
     for (auto const& finding : findings) {
         auto const word =
             finding.severity == Severity::skipped && finding.missing ? codes::unchecked_without(*finding.missing) : "";
-        if (!word.empty() && std::ranges::find(words, word) == words.end()) {
+        if (!word.empty() && !std::ranges::contains(words, word)) {
             words.emplace_back(word);
         }
     }

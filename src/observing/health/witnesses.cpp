@@ -25,11 +25,6 @@ QueueKey key_of(Queue const& queue)
     return {queue.vhost, queue.name};
 }
 
-bool contains(std::vector<std::string> const& list, std::string const& one)
-{
-    return std::ranges::find(list, one) != list.end();
-}
-
 bool has_majority(Queue const& queue)
 {
     return taking_part(queue).size() > queue.members.size() / 2;
@@ -73,7 +68,8 @@ public:
     {
         std::vector<std::string> names;
         for (Node const& node : m_nodes) {
-            if (node.critical != nullptr && contains(queue.members, node.name) && !objects(node.critical, queue)) {
+            if (node.critical != nullptr && std::ranges::contains(queue.members, node.name) &&
+                !objects(node.critical, queue)) {
                 names.push_back(node.name);
             }
         }
@@ -84,7 +80,7 @@ public:
     {
         bool asked = false;
         for (Node const& node : m_nodes) {
-            if (node.without_leader != nullptr && contains(queue.members, node.name)) {
+            if (node.without_leader != nullptr && std::ranges::contains(queue.members, node.name)) {
                 if (!objects(node.without_leader, queue)) {
                     return false;
                 }
@@ -97,7 +93,7 @@ public:
     bool cover(Queue const& queue) const
     {
         return !m_partitioned && std::ranges::any_of(m_nodes, [&](Node const& node) {
-            return node.critical != nullptr && contains(queue.members, node.name);
+            return node.critical != nullptr && std::ranges::contains(queue.members, node.name);
         });
     }
 
@@ -150,7 +146,7 @@ void count_members(std::vector<Queue*> const& queues, Asker& asker)
         }
         auto const& counted = counts->at(key_of(*queue));
         auto online = taking_part(*queue);
-        std::erase_if(online, [&](std::string const& node) { return !contains(counted, node); });
+        std::erase_if(online, [&](std::string const& node) { return !std::ranges::contains(counted, node); });
         queue->online = std::move(online);
     }
 }
@@ -164,9 +160,9 @@ void drop_non_voters(Queue& queue, Checks const& checks)
     }
     auto const non_voters = checks.dispensable(queue);
     auto online = taking_part(queue);
-    std::erase_if(online, [&](std::string const& node) { return contains(non_voters, node); });
+    std::erase_if(online, [&](std::string const& node) { return std::ranges::contains(non_voters, node); });
     queue.online = std::move(online);
-    if (has_spare_member(queue) || !has_majority(queue) || contains(non_voters, queue.leader)) {
+    if (has_spare_member(queue) || !has_majority(queue) || std::ranges::contains(non_voters, queue.leader)) {
         queue.online.reset();
     }
 }
@@ -232,7 +228,7 @@ void hear_members(Answers& answers, std::vector<NodeChecks> const& node_checks, 
     bool const few = doubts.askable.size() <= k_most_raft_statuses;
     auto open = few ? ask_one_by_one(doubts.askable, metrics, asker) : doubts.askable;
     for (management::Queue* const queue : doubts.askable) {
-        if (few && std::ranges::find(open, queue) == open.end()) {
+        if (few && !std::ranges::contains(open, queue)) {
             drop_non_voters(*queue, checks);
         }
     }

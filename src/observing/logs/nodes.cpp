@@ -72,7 +72,7 @@ void Nodes::guess(std::vector<Episode> const& timeline)
     for (auto const& episode : timeline) {
         bool const of_node = traits_of(episode.kind).about == About::node;
         bool const told = std::find(m_names.begin(), m_names.end(), episode.subject) != m_names.end();
-        if (of_node && !told && episode.subject.find('@') != std::string::npos) {
+        if (of_node && !told && episode.subject.contains('@')) {
             mentioned.insert(episode.subject);
         }
     }

@@ -103,8 +103,8 @@ constexpr std::array k_reasons{
 std::size_t reason_of(std::string const& text)
 {
     auto const* const found = std::find_if(k_reasons.begin(), k_reasons.end() - 1, [&](Reason const& reason) {
-        return std::ranges::any_of(
-            reason.marks, [&](std::string_view mark) { return !mark.empty() && text.find(mark) != std::string::npos; });
+        return std::ranges::any_of(reason.marks,
+                                   [&](std::string_view mark) { return !mark.empty() && text.contains(mark); });
     });
     return static_cast<std::size_t>(found - k_reasons.begin());
 }
@@ -173,9 +173,8 @@ std::string remedy_for_refusal(std::string const& text)
 
 bool may_be_intended(std::string const& text)
 {
-    return is_probe(text) ||
-           std::ranges::any_of(std::array{"resource_locked", "in exclusive use", k_other_protocol},
-                               [&](char const* mark) { return text.find(mark) != std::string::npos; });
+    return is_probe(text) || std::ranges::any_of(std::array{"resource_locked", "in exclusive use", k_other_protocol},
+                                                 [&](char const* mark) { return text.contains(mark); });
 }
 
 Causes logins_refused(Case const& the_case)

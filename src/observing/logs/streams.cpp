@@ -168,11 +168,10 @@ void Streams::take_from(Wrapped const& wrapped, std::size_t bytes)
 {
     auto const& program = wrapped.program;
     bool const syslog = (wrapped.layers & Wrapped::k_syslog) != 0;
-    bool const of_node = program.find("rabbit") != std::string_view::npos;
+    bool const of_node = program.contains("rabbit");
     auto const prefix = parse_prefix(wrapped.text);
     if (syslog && !of_node && !prefix && !is_json(wrapped.text)) {
-        if (wrapped.text.find("rabbitmq") != std::string_view::npos ||
-            wrapped.text.find("(beam.smp)") != std::string_view::npos) {
+        if (wrapped.text.contains("rabbitmq") || wrapped.text.contains("(beam.smp)")) {
             auto& stream = stream_of(wrapped.source);
             stream.scanner.take_aside(full_stamp(wrapped.stamp, m_now), wrapped.text);
         }
@@ -184,7 +183,7 @@ void Streams::take_from(Wrapped const& wrapped, std::size_t bytes)
     m_latest->bytes += bytes;
     constexpr std::size_t k_without_zone = 23; // "2026-01-31 12:00:00.250", of RabbitMQ 3.8
     if (prefix) {
-        m_latest->wraps = prefix->stamp.size() <= k_without_zone && prefix->stamp.find('-') != std::string_view::npos;
+        m_latest->wraps = prefix->stamp.size() <= k_without_zone && prefix->stamp.contains('-');
     }
     if (prefix || !syslog || m_latest->wraps || is_json(wrapped.text)) {
         m_latest->scanner.take_line(wrapped.text);

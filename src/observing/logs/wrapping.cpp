@@ -159,7 +159,7 @@ bool take_syslog(Wrapped& line)
     bool const ends = colon != std::string_view::npos || rest.ends_with(':'); // of an empty message
     // Behind a stamp of today's form anything may come: there it takes a process to know a program.
     bool const known = !program.empty() && (!dated || rest.substr(program.size()).starts_with('['));
-    if (!host.empty() && ends && known && rest.substr(0, colon).find(' ') == std::string_view::npos) {
+    if (!host.empty() && ends && known && !rest.substr(0, colon).contains(' ')) {
         line.source = host;
         line.program = program;
         line.text = colon == std::string_view::npos ? std::string_view() : rest.substr(colon + 2);

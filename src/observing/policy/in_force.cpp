@@ -23,7 +23,7 @@ constexpr std::array<std::string_view, 5> k_of_streams{"initial-cluster-size", "
 
 bool is_among(auto const& list, std::string_view key)
 {
-    return std::ranges::find(list, key) != list.end();
+    return std::ranges::contains(list, key);
 }
 
 } // namespace

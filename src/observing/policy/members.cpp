@@ -48,7 +48,7 @@ std::vector<std::string> Members::others() const
 {
     std::vector<std::string> names;
     for (auto const& [name, value] : m_object.items()) {
-        if (std::ranges::find(m_known, name) == m_known.end()) {
+        if (!std::ranges::contains(m_known, name)) {
             names.push_back(name);
         }
     }

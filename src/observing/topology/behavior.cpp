@@ -35,11 +35,6 @@ constexpr std::array<std::string_view, 3> k_federation_keys{"federation-upstream
                                                             "federation-upstream-pattern"};
 constexpr std::array<std::string_view, 4> k_exchange_types{"direct", "fanout", "topic", "headers"};
 
-bool is_one_of(auto const& list, std::string_view word)
-{
-    return std::ranges::find(list, word) != list.end();
-}
-
 int quorum_priorities(std::string const& version)
 {
     return release::has(version, release::Feature::strict_quorum_priorities) ? 32
@@ -96,7 +91,7 @@ void add_unknown_keys(std::vector<Unknown>& unknown, Arguments const& definition
 void add_unknown_arguments(std::vector<Unknown>& unknown, Arguments const& arguments)
 {
     for (auto const& [name, value] : arguments) {
-        if (name.starts_with("x-") && !is_one_of(k_other_arguments, name) &&
+        if (name.starts_with("x-") && !std::ranges::contains(k_other_arguments, name) &&
             policy::find_key(name.substr(2)) == nullptr) {
             unknown.push_back({name, fmt::format("rmqha does not know what the argument {} does", name)});
         }
@@ -315,7 +310,7 @@ ExchangeBehavior Policies::behavior(Exchange const& exchange) const
         result.unknown.push_back(
             {exchange.type, "the hash of a key selects a queue by the order of the bindings, which the broker does not "
                             "report: keys may go to other queues than before"});
-    } else if (!is_one_of(k_exchange_types, routing_type(exchange))) {
+    } else if (!std::ranges::contains(k_exchange_types, routing_type(exchange))) {
         result.unknown.push_back(
             {exchange.type, fmt::format("rmqha does not know how an exchange of type {} routes", exchange.type)});
     } else {

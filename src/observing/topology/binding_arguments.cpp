@@ -169,7 +169,7 @@ Candidates values_like(nlohmann::json const& json)
 std::optional<amqp::Table> exact_arguments(Binding const& binding)
 {
     auto const& key = binding.properties_key;
-    bool const has_hash = key != "~" && key.find('~') != std::string::npos;
+    bool const has_hash = key != "~" && key.contains('~');
     if (binding.arguments.empty()) {
         return has_hash ? std::nullopt : std::optional(amqp::Table{});
     }

@@ -17,7 +17,7 @@ Topology with_builtin_exchanges(Topology topology)
     std::erase_if(topology.exchanges, [](Exchange const& one) { return one.name.empty(); });
     std::erase_if(topology.bindings, [](Binding const& one) { return one.source.empty(); });
     for (auto const& [name, type] : k_builtin) {
-        if (std::ranges::find(topology.exchanges, name, &Exchange::name) == topology.exchanges.end()) {
+        if (!std::ranges::contains(topology.exchanges, name, &Exchange::name)) {
             topology.exchanges.push_back({.name = name, .type = type});
         }
     }

@@ -106,7 +106,7 @@ std::string_view to_string(Owner owner)
 
 std::string string_in(std::string const& json)
 {
-    if (json.size() >= 2 && json.front() == '"' && json.find('\\') == std::string::npos) {
+    if (json.size() >= 2 && json.front() == '"' && !json.contains('\\')) {
         return json.substr(1, json.size() - 2);
     }
     auto const value = base::parsed_json<nlohmann::json>(json);

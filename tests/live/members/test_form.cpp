@@ -115,8 +115,8 @@ void check_goes_on(SeparateNodes const& nodes, Words form)
     auto const before = nodes.log(2).size();
     auto const joins = [&] {
         auto const since = nodes.log(2).substr(before);
-        return since.find("Clustering with") != std::string::npos || // with Mnesia; with Khepri:
-               since.find("successfully added") != std::string::npos;
+        return since.contains("Clustering with") || // with Mnesia; with Khepri:
+               since.contains("successfully added");
     };
     {
         test::RunningRmqha rmqha(form, nodes.folder());
@@ -217,7 +217,7 @@ TEST_CASE("dissolve counts the messages of all vhosts and nodes, unless a queue 
         auto const file = (folder / "prod.toml").string();
         return test::run_rmqha({"--context", own.name(), "cluster", "dissolve", file, "--dry-run"}).output;
     };
-    CHECK(test::wait_until(3min, [&] { return plan().find("3 messages") != std::string::npos; }));
+    CHECK(test::wait_until(3min, [&] { return plan().contains("3 messages"); }));
     test::run_tool(own.name(), "2", {"rabbitmqctl", "eval", R"(rabbit_amqqueue_sup_sup:stop_for_vhost(<<"/">>).)"});
     CHECK_THAT(plan(), Contains("their messages"));
 }

@@ -109,7 +109,7 @@ TEST_CASE("a member of the stream coordinator that only counts itself is replace
         }));
     };
     auto const join = [&](int status) {
-        bool const second_leads = eval("element(3, ra:members(Others)).").find("rabbit2") != std::string::npos;
+        bool const second_leads = eval("element(3, ra:members(Others)).").contains("rabbit2");
         rmqha({"cluster", "join", "1", "--to", second_leads ? "3" : "2"}, status);
     };
     rmqha({"queue", "declare", "events", "--type", "stream"}, 0);
@@ -136,7 +136,7 @@ TEST_CASE("a member of the stream coordinator that only counts itself is replace
     CHECK(knows("node()"));
     CHECK(test::wait_until(std::chrono::minutes(1), [&] {
         auto const log = base::read_file(own.cluster().folder / local::log_file_of(own.cluster().nodes.front()));
-        return log && log->find("the only one that knows queue 'events' in vhost '/'") != std::string::npos;
+        return log && log->contains("the only one that knows queue 'events' in vhost '/'");
     }));
 
     INFO("and a former member that does not answer");

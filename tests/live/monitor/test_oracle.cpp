@@ -115,7 +115,7 @@ private:
             questions.push_back({.user = user,
                                  .words = {"monitor", "check", "queues", "--format", "prometheus"},
                                  .content = [](base::Finished const& answer) {
-                                     return answer.output.find("check=\"queues\"} 0") != std::string::npos;
+                                     return answer.output.contains("check=\"queues\"} 0");
                                  }});
             questions.push_back({.user = user,
                                  .words = {"queue", "list", "--format", "json"},

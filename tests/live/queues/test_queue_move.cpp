@@ -86,7 +86,7 @@ TEST_CASE("moving messages loses none, though rmqha is killed twice and a node o
     base::Finished rest;
     test::wait_until(3min, [&] { // a queue whose node has just started may deliver nothing for a while
         rest = test::run_rmqha(move);
-        return rest.errors.find("Run the same command again") == std::string::npos;
+        return !rest.errors.contains("Run the same command again");
     });
     INFO(rest.output << rest.errors);
     CHECK(rest.status == 0);

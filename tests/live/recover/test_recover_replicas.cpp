@@ -113,7 +113,7 @@ public:
     {
         auto const done = witness(queue, node, {"1"});
         CAPTURE(queue, node, done.errors);
-        REQUIRE((done.status == 0 || done.errors.find("UnroutableError") != std::string::npos));
+        REQUIRE((done.status == 0 || done.errors.contains("UnroutableError")));
         return done.status == 0;
     }
 
@@ -199,8 +199,7 @@ TEST_CASE("streams get replicas from queue repair and cluster join, and lose the
     };
     cluster.fill("stream.a", 1, R"(, {<<"x-initial-cluster-size">>, long, 1})");
     Arguments const plan{"--context", cluster.own().name(), "queue", "repair", "--all", "--dry-run"};
-    REQUIRE(
-        test::wait_until(1min, [&] { return test::run_rmqha(plan).output.find("would add") != std::string::npos; }));
+    REQUIRE(test::wait_until(1min, [&] { return test::run_rmqha(plan).output.contains("would add"); }));
     cluster.rmqha({"queue", "repair", "--all", "--yes"});
     CHECK(replicas() == 3);
     CHECK(cluster.messages("stream.a", 2) == 10); // consumers need a replica on their own node

@@ -158,10 +158,10 @@ TEST_CASE("a rolling restart that is killed within and after each step is gone o
     auto const steps = [&] { // begun or done
         int lines = 0;
         base::History(base::History::default_file()).read([&](std::string_view line) {
-            bool const ours = line.find(cluster.name()) != std::string_view::npos; // other tests write there, too
+            bool const ours = line.contains(cluster.name()); // other tests write there, too
             // Killed after its last line, it would begin all over again.
-            bool const is_last = line.find(R"("state":"closed")") != std::string_view::npos;
-            lines += ours && !is_last && line.find("\"state\":") != std::string_view::npos ? 1 : 0;
+            bool const is_last = line.contains(R"("state":"closed")");
+            lines += ours && !is_last && line.contains("\"state\":") ? 1 : 0;
         });
         return lines;
     };
