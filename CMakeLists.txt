@@ -6,6 +6,7 @@ option(RMQHA_BENCH "Build the benchmarks, with the tests" OFF)
 option(RMQHA_FUZZ "Build the fuzz targets, with the tests" OFF)
 option(RMQHA_WERROR "Treat warnings as errors; check format strings and the preconditions of the standard library" OFF)
 set(RMQHA_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them: address,undefined or thread")
+set(RMQHA_LINKER "" CACHE STRING "The option that selects a linker, such as -fuse-ld=mold; CMake's own checks do not get it")
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
     message(FATAL_ERROR "rmqha needs GCC 16 or later, and ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}: see CONTRIBUTING.md")
@@ -19,6 +20,12 @@ if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release)
 endif()
 
+# Debian 13's mold cannot read GCC's linker script for libatomic, which the program does not use.
+add_link_options(${RMQHA_LINKER} $<$<CXX_COMPILER_ID:GNU>:-fno-link-libatomic>)
+
+if(NOT CMAKE_LIBRARY_ARCHITECTURE) # CMake does not find it out if the path of the compiler's linker has a blank
+    execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-multiarch OUTPUT_VARIABLE CMAKE_LIBRARY_ARCHITECTURE OUTPUT_STRIP_TRAILING_WHITESPACE)
+endif()
 include(GNUInstallDirs)
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
