@@ -13,7 +13,7 @@ inline std::string with_context_option(Context& context, std::string const& text
     auto& configuration = context.configuration();
     auto const vhost = configuration.flags().find("vhost");
     return base::as_typed(text, {.context = configuration.given_context(),
-                                 .nodes = !text.contains("rmqha ") ? "" : configuration.typed_nodes(),
+                                 .nodes = text.contains("rmqha ") ? configuration.typed_nodes() : "",
                                  .vhost = vhost == configuration.flags().end() ? "" : vhost->second.back()});
 }
 

@@ -134,7 +134,7 @@ base::ExitCode set_object(Context& context, ObjectOptions const& options)
 base::ExitCode delete_limits(Context& context, ObjectOptions options)
 {
     for (auto& word : options.assignments) {
-        word += !word.contains('=') ? "=" : "";
+        word += word.contains('=') ? "" : "=";
     }
     auto selector = options.selector(context);
     session::Management api(context, setup::k_setup_time);

@@ -61,7 +61,7 @@ private:
             }
             return definitions.dump();
         }
-        return !argv.back().contains("messages") ? "" : messages;
+        return argv.back().contains("messages") ? messages : "";
     }
 };
 

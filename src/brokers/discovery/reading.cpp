@@ -20,7 +20,7 @@ Tool make_tool(base::TimePoint deadline, base::Stop const& stop)
         auto finished = base::run({.argv = argv}, deadline, stop);
         if (finished.status != 0) {
             auto const reason = base::last_line(finished.errors);
-            throw Error(!reason.contains("(Forbidden)") ? ExitCode::unavailable : ExitCode::denied,
+            throw Error(reason.contains("(Forbidden)") ? ExitCode::denied : ExitCode::unavailable,
                         fmt::format("{}: {}", argv.front(), reason),
                         "Make sure that this works: " + base::shell_line(argv));
         }

@@ -63,7 +63,7 @@ std::string member_text(nlohmann::json const& object, char const* key)
                     "The URL is token_endpoint in the server's /.well-known/openid-configuration.");
     }
     auto details = member_text(answer, "error_description");
-    details = !details.contains(secret) ? details.substr(0, details.find_first_of("\r\n")) : "";
+    details = details.contains(secret) ? "" : details.substr(0, details.find_first_of("\r\n"));
     throw Error(ExitCode::denied,
                 fmt::format("{}: refused: {}{}{}", origin, code, details.empty() ? "" : ": ", details),
                 "Check the client ID (--user), its secret (--password-file), and --token-scope.");

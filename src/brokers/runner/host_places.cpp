@@ -38,7 +38,7 @@ std::string main_file_at(std::string const& path)
 /// RABBITMQ_CONFIG_FILES is a directory, or a pattern for the files in one.
 std::string settings_among(std::string const& files)
 {
-    return (!files.contains('*') ? Path(files) : Path(files).parent_path()) / k_settings_name;
+    return (files.contains('*') ? Path(files).parent_path() : Path(files)) / k_settings_name;
 }
 
 /// The file to which `systemctl cat` shows this stream of the service to go; empty if none.
@@ -47,7 +47,7 @@ std::string file_of_stream(std::vector<std::string> const& unit, std::string con
     std::string file;
     for (auto const& line : unit) {
         if (line.starts_with(stream + "=")) {
-            file = !line.contains(":/") ? "" : line.substr(line.find(":/") + 1);
+            file = line.contains(":/") ? line.substr(line.find(":/") + 1) : "";
         }
     }
     return file;

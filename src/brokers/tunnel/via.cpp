@@ -101,7 +101,7 @@ Via parse_via(std::string_view text)
 
 std::string authority(std::string const& host, std::uint16_t port)
 {
-    auto const name = !host.contains(':') ? host : "[" + host + "]";
+    auto const name = host.contains(':') ? "[" + host + "]" : host;
     return port == 0 ? name : fmt::format("{}:{}", name, port);
 }
 

@@ -33,7 +33,7 @@ bool has_unreadable_uri(Object const& link)
             return span.secrecy == base::Secrecy::password && uri.find('?') >= span.begin &&
                    password.find_first_of("/?# ") != std::string::npos && !may_be_port;
         };
-        return !uri.contains("://") ? uri.contains('@') : std::ranges::any_of(base::secrets_in_urls(uri), breaks_it);
+        return uri.contains("://") ? std::ranges::any_of(base::secrets_in_urls(uri), breaks_it) : uri.contains('@');
     };
     auto const value = base::required_json<nlohmann::json>(field_of(link, "value"));
     return std::ranges::any_of(std::array{"uri", "src-uri", "dest-uri"}, [&](char const* key) {

@@ -80,7 +80,7 @@ std::optional<Death> origin_of(amqp::Table const& headers, std::string_view own_
         }
         if (auto const* const address = text(names.address); address != nullptr && !address->empty()) {
             auto const path = address->substr(0, address->find('?'));
-            return failed_in(path.substr(!path.contains('/') ? path.find(':') + 1 : path.rfind('/') + 1));
+            return failed_in(path.substr(path.contains('/') ? path.rfind('/') + 1 : path.find(':') + 1));
         }
         auto const* const exchange = text(names.exchange);
         if (auto const* const key = text(names.routing_key); exchange != nullptr && key != nullptr) {
