@@ -88,7 +88,9 @@ def program_image(work, name, program, settings, libraries=()):
         archive.add(program, "program")
         for library in sorted(needed):
             archive.add(library)
-    return pack(layer, name, settings)
+    # The image has no ld.so.cache, and the compiler's libraries need not be in the system's folders.
+    folders = sorted({str(Path(library).parent) for library in needed})
+    return pack(layer, name, {**settings, "Env": [f"LD_LIBRARY_PATH={':'.join(folders)}"]})
 
 
 def monitor_image(work, program):
