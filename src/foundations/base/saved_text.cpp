@@ -51,7 +51,8 @@ std::string to_utf8(std::string_view text, TextEncoding encoding)
         return std::string(text);
     }
     auto const unit = [text, high = encoding == TextEncoding::utf16_be ? 0U : 1U](std::size_t at) -> char32_t {
-        return (static_cast<unsigned char>(text[at + high]) << 8U) | static_cast<unsigned char>(text[at + 1 - high]);
+        char32_t const upper = static_cast<unsigned char>(text[at + high]);
+        return (upper << 8U) | static_cast<unsigned char>(text[at + 1 - high]);
     };
     std::string result;
     result.reserve(text.size());
