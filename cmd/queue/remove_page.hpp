@@ -25,7 +25,7 @@ struct RemoveOptions : queues::Removal {
 
     dump::SavedRemoval saving(Context const& context) const
     {
-        return {.removal = *this,
+        return {.removal = static_cast<queues::Removal const&>(*this),
                 .file = save.value_or(""),
                 .any_number = context.assumes_yes(),
                 .accepted = accepted.keys(),
