@@ -6,6 +6,7 @@
 #include "base/tunnel.hpp"
 #include "base/units.hpp"
 #include "config/node_login.hpp"
+#include "tunnel/via.hpp"
 
 #include <fmt/format.h>
 
@@ -193,8 +194,7 @@ void read_part(std::string_view part, Node& node)
 
 std::string label(Node const& node)
 {
-    auto const host = node.host.find(':') != std::string::npos ? "[" + node.host + "]" : node.host;
-    return node.port == 0 ? host : fmt::format("{}:{}", host, node.port);
+    return tunnel::authority(node.host, node.port);
 }
 
 std::vector<std::string> labels(std::vector<Node> const& nodes)
