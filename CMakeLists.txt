@@ -49,7 +49,8 @@ target_compile_options(rmqha_options INTERFACE
     -Wall -Wextra -Wpedantic -Wconversion -Wsign-conversion -Wshadow -Wnon-virtual-dtor -Wno-missing-field-initializers
     $<$<BOOL:${RMQHA_WERROR}>:-Werror>)
 if(RMQHA_SANITIZE)
-    target_compile_options(rmqha_options INTERFACE -fsanitize=${RMQHA_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
+    target_compile_options(rmqha_options INTERFACE -fsanitize=${RMQHA_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer
+        $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>) # which instrumented code sets off in std::regex
     # As a shared library beside ASan, g++'s UBSan ignores log_path.
     target_link_options(rmqha_options INTERFACE -fsanitize=${RMQHA_SANITIZE} $<$<CXX_COMPILER_ID:GNU>:-static-libasan -static-libubsan>)
 else()
