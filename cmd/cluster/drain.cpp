@@ -141,12 +141,10 @@ ExitCode show_step(Context& context, BrokerAccess& access, MaintenanceStep const
     return ExitCode::ok;
 }
 
-/// Only JSON reports it, so nobody else waits for the answer.
 bool is_seen_as(Context& context, BrokerAccess& access, std::string const& node, health::NodeState state)
 {
     constexpr auto k_time = std::chrono::seconds(10);
-    return !context.wants_table() &&
-           std::ranges::any_of(access.drain_world(context.clock.now() + k_time).look().nodes,
+    return std::ranges::any_of(access.drain_world(context.clock.now() + k_time).look().nodes,
                                [&](health::Node const& one) { return one.name == node && one.state == state; });
 }
 
@@ -182,7 +180,8 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
         return ExitCode::no;
     }
     gate.record(facts, step);
-    bool const was_drained = is_seen_as(context, access, node, health::NodeState::draining);
+    // Only JSON reports it, so nobody else waits for the answer.
+    bool const was_drained = !context.wants_table() && is_seen_as(context, access, node, health::NodeState::draining);
     auto const load = maintenance::drain(node, access.drain_world(drain_deadline(context, options)));
     console.clear_progress();
     warn_of_stop(context, access, gate, node);
@@ -225,7 +224,8 @@ ExitCode revive_node(Context& context, DrainOptions const& options)
                                  {{"node", node}, {"revived", true}, {"dry_run", false}, {"changed", !was_running}}));
     }
     context.console.note(with_context_option(
-        context, fmt::format("{} accepts clients again; to give it leaders again: rmqha queue rebalance", node)));
+        context, node + (was_running ? " was already accepting clients"
+                                     : " accepts clients again; to give it leaders again: rmqha queue rebalance")));
     return ExitCode::ok;
 }
 

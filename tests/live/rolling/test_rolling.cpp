@@ -258,6 +258,10 @@ TEST_CASE("a rolling restart ends when something is in doubt, and goes on from t
         auto const revived = cluster.run({"cluster", "revive", "rabbit2", "--format", "json"});
         CHECK(revived.status == 0);
         CHECK_THAT(revived.output, Contains(R"("revived": true)"));
+        CHECK_THAT(revived.errors, Contains("accepts clients again"));
+        auto const needless = cluster.run({"cluster", "revive", "rabbit3"});
+        CHECK(needless.status == 0);
+        CHECK_THAT(needless.errors, Contains("was already accepting clients") && !Contains("rebalance"));
     }
 }
 
