@@ -44,10 +44,10 @@ std::string rolling_page(RollingReport const& report, output::Layout layout)
         auto const& stuck = *report.stuck;
         text += fmt::format("{}: {}\n", stuck.node, stuck.reason);
         text += stuck.remedy.empty() ? "" : stuck.remedy + "\n";
-        return text +
-               fmt::format(
-                   "No further node was stopped; {} restarted by this call. Run the same command again to continue.\n",
-                   report.restarted.size());
+        text += report.restarted.empty() ? "This run restarted no node."
+                                         : fmt::format("No further node was stopped; this run restarted {}.",
+                                                       base::counted(report.restarted.size(), "node"));
+        return text + " Run the same command again to continue.\n";
     }
     text += comparison_page(report.comparison);
     text += report.nodes == 1 ? "the node is restarted and up to date"
