@@ -44,7 +44,8 @@ std::string rolling_page(RollingReport const& report, output::Layout layout)
         auto const& stuck = *report.stuck;
         text += fmt::format("{}: {}\n", stuck.node, stuck.reason);
         text += stuck.remedy.empty() ? "" : stuck.remedy + "\n";
-        text += report.restarted.empty() ? "This run restarted no node."
+        // A node whose hook has failed was stopped, but does not count as restarted.
+        text += report.restarted.empty() ? "This run finished no node; the other nodes were not stopped."
                                          : fmt::format("No further node was stopped; this run restarted {}.",
                                                        base::counted(report.restarted.size(), "node"));
         return text + " Run the same command again to continue.\n";
