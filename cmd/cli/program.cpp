@@ -206,6 +206,9 @@ ExitStatus act(output::Console& console, Context& context, Behaviour const& comm
             check(context);
         }
         status = run_action(context, command);
+        if (status.code == 0 && console.is_incomplete()) {
+            status = ExitCode::partial;
+        }
     } catch (...) {
         // What was answered so far stays an answer.
         status = explain(console, with_way_to_nodes(failure(), context), command.failed, &context);

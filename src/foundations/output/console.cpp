@@ -240,6 +240,12 @@ void Console::warn(std::string_view text)
                      escaped_lines(base::without_secrets(text))));
 }
 
+void Console::warn_incomplete(std::string_view text)
+{
+    m_incomplete = true;
+    warn(text);
+}
+
 void Console::ask(std::string_view question)
 {
     talk(fmt::format("rmqha: {}", escaped_lines(question)));

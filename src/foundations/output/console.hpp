@@ -70,6 +70,10 @@ public:
     void ask(std::string_view question);                      ///< "rmqha: question", the cursor behind it
     void error(std::string_view text, std::string_view hint); ///< "rmqha: error: text", then "hint: hint" unless empty
 
+    /// Warns that a part of the job was left out. A command that would exit with 0 then exits with 3.
+    void warn_incomplete(std::string_view text);
+    bool is_incomplete() const noexcept { return m_incomplete; }
+
     /// Has `text` noted once at the end, by print_footnote(), if an answer or a message contains `marker`. Call it
     /// before anything is written.
     void set_footnote(std::string marker, std::string text);
@@ -107,6 +111,7 @@ private:
     std::size_t m_handed_on = 0; ///< of what is kept back
     bool m_progress_shown = false;
     std::atomic<bool> m_closed{false};
+    std::atomic<bool> m_incomplete{false};
     std::string m_marker;
     std::string m_footnote;
     std::atomic<bool> m_marker_seen{false};
