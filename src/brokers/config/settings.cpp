@@ -264,6 +264,7 @@ Settings resolve(std::vector<Source> const& sources)
     settings.nodes_given = merged.find("node") != nullptr;
     read_login(merged, read, settings);
     read.text("vhost", settings.vhost);
+    settings.vhost_given = merged.find("vhost") != nullptr && merged.find("vhost")->kind != SourceKind::file;
     if (settings.vhost.size() > k_most_short_string) {
         merged.find("vhost")->refuse(fmt::format("longer than {} bytes", k_most_short_string));
     }

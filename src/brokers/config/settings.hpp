@@ -63,6 +63,7 @@ struct Settings {
     std::string uri_password;     ///< from a URI; never printed
     TokenSettings token;
     std::string vhost = "/";
+    bool vhost_given = false; ///< by a flag, a variable or a URI; a context's vhost is only where to log in
     base::TlsOptions tls;
     Strategy strategy = Strategy::health_based;
     int connection_attempts = 3; ///< rounds over all nodes before giving up; 0: never give up
@@ -76,7 +77,7 @@ struct Settings {
     std::vector<std::string> silences{}; ///< see health::parse_silences()
     std::string baseline{};              ///< a path; empty: none
     bool read_only = false;
-    std::vector<std::string> only_vhosts{}; ///< for commands that span vhosts; empty: all
+    std::vector<std::string> only_vhosts{}; ///< nothing outside them is changed; empty: all
     bool login_given = false; ///< some source named a user or a password: no SASL EXTERNAL by mere certificate
     RunnerSettings runner;
     std::vector<std::string> notes; ///< what was taken another way than written
