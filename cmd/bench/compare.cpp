@@ -214,7 +214,12 @@ void add_bench_compare(Command bench)
         {{"rmqha bench compare", "compare quorum queues, classic queues and streams"},
          {"rmqha bench compare -t quorum -w 1,100,1000 --rate 2000", "show how the confirm window affects latency"},
          {"rmqha bench compare --contexts old,new --report clusters.html", "compare two clusters"}});
-    command.set_action(Effect::changes, compare, options);
+    auto const contexts = command.option("--contexts").changes_context();
+    command.set_spares_own_context(with({contexts}));
+    for (auto const* const name : {"--node", "--uri"}) {
+        command.option(name).unused_if(with({contexts}), "--contexts names the clusters").safeguard();
+    }
+    command.set_action({needs::k_load, Effect::changes_at_once, Scope::vhost}, compare, options);
 }
 
 } // namespace rmqha::cmd

@@ -212,7 +212,8 @@ void add_bench_connections(Command bench)
          {"rmqha bench connections -c 10000 --hold 5m",
           "restart a node meanwhile, and see how long reconnecting takes"},
          {"rmqha bench connections -c 500 --churn 100 --hold 1m", "simulate clients that connect for every message"}});
-    command.set_action(Effect::changes, open_connections, options);
+    command.option("--churn").unused_if(with_value(command.option("--hold"), {"0s"}), "no connection is held");
+    command.set_action({needs::k_load, Effect::changes_at_once, Scope::vhost}, open_connections, options);
 }
 
 } // namespace rmqha::cmd

@@ -277,7 +277,10 @@ void add_bench_kind(Command command, BenchLoadOptions& options)
                        "type of the temporary queues (default quorum)");
     auto const window = command.add_number("-w,--window", options.window, {.low = 1, .high = 1'000'000},
                                            "unconfirmed messages in flight per producer (default 1000)");
-    command.add_flag("--no-confirm", options.no_confirm, "publish without confirms").excludes(window);
+    command.add_flag("--no-confirm", options.no_confirm, "publish without confirms")
+        .excludes(window)
+        .unused_if([&options](Context& /*context*/) { return options.producers == 0; },
+                   "it is for producers, and there are none");
 }
 
 void add_bench_load(Command command, BenchLoadOptions& options)
@@ -322,6 +325,20 @@ void add_bench_load(Command command, BenchLoadOptions& options)
                       "longest wait for consumers to receive the remaining messages at the end (default 1m)");
     time.add_number("--threads", options.threads, {.low = 1, .high = 1024},
                     "client threads that share the connections (default 1)");
+    command.option("--warm-up")
+        .unused_if(with({command.option("--count")}), "a run with --count measures from its start; use --duration");
+    command.unused_if({"--size", "--rate", "--producer-rate", "--transient-messages", "--mandatory", "--in-turn"},
+                      with_value(command.option("--producers"), {"0"}), "it is for producers, and there are none");
+    command.unused_if({"--ack", "--no-ack", "--prefetch"}, with_value(command.option("--consumers"), {"0"}),
+                      "it is for consumers, and there are none");
+    command.option("--prefetch")
+        .unused_if(with({command.option("--no-ack")}), "the broker ignores it without acknowledgements; omit --no-ack");
+    command.option("--in-turn")
+        .unused_if(without({command.option("--queues"), command.option("--queue")}),
+                   "there is one queue; add --queues");
+    command.option("--transient")
+        .unused_if(with({command.option("--queue")}),
+                   "the queue exists already; for messages, use --transient-messages");
 }
 
 } // namespace rmqha::cmd

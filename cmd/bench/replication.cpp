@@ -119,7 +119,7 @@ void add_bench_replication(Command bench)
         {{"rmqha bench replication", "replicate 100,000 messages of 1 kB in a quorum queue, three times"},
          {"rmqha bench replication --depth 1000000 --size 10kB --rounds 1",
           "estimate the time for a large queue after replacing a node"}});
-    command.set_action(Effect::changes, replicate, options);
+    command.set_action({needs::k_load | Need::hosts, Effect::changes_at_once, Scope::vhost}, replicate, options);
 }
 
 } // namespace rmqha::cmd

@@ -65,7 +65,7 @@ void add_bench_report(Command bench)
     command.add_text("-o,--output", options->output, "FILE", "file to write (default: standard output)");
     command.set_examples({{"rmqha bench report -o run.html run.json", "report on one run"},
                           {"rmqha bench report before.json after.json >both.html", "compare two runs"}});
-    command.set_action(Effect::plans, report, options);
+    command.set_action({Need::nothing, Effect::writes_files, Scope::local}, report, options);
 }
 
 } // namespace rmqha::cmd

@@ -179,7 +179,7 @@ void add_bench_run(Command bench)
                        "share the load among three hosts that each run: rmqha bench agent"},
                       {"rmqha bench run --format json > before.json; rmqha bench run --baseline before.json",
                        "compare before and after a change"}});
-    sub.set_action(Effect::changes, run, options);
+    sub.set_action({needs::k_load, Effect::changes_at_once, Scope::vhost}, run, options);
 }
 
 } // namespace rmqha::cmd

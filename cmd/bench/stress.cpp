@@ -5,6 +5,7 @@
 #include "cmd/cli/drill_question.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/scope.hpp"
 
 #include "base/error.hpp"
 #include "base/units.hpp"
@@ -112,6 +113,9 @@ ExitCode stress(Context& context, StressOptions const& options)
     }
     auto const kinds = named_faults(context, options.faults);
     auto& console = context.console;
+    if (!kinds.empty()) {
+        require_within_fence(context, "");
+    }
     if (!kinds.empty() && !may_break(context, fmt::format("break a node of the cluster every {}",
                                                           base::format_duration(options.fault_every)))) {
         console.note("no fault was injected");
@@ -180,7 +184,7 @@ void add_bench_stress(Command bench)
     sub.set_examples({{"rmqha bench stress -x 4 -y 4 --rate 2000 -d 8h --growth-max 50%", "check for leaks overnight"},
                       {"rmqha bench stress --fault kill,pause,partition -d 1h --assert lost==0",
                        "break a node every minute, and check that no message is lost"}});
-    sub.set_action(Effect::changes, stress, options);
+    sub.set_action({needs::k_load | Need::hosts, Effect::changes_at_once, Scope::vhost}, stress, options);
 }
 
 } // namespace rmqha::cmd

@@ -26,12 +26,17 @@ void add_alert_options(Command command, alerts::Receivers& options)
                     "standard input; repeat for more");
     alerts.add_duration("--exec-timeout", options.commands_time,
                         "time limit for all commands of one run together (default 2s)");
+    command.unused_if({"--alertmanager-cacert", "--alertmanager-token-file", "--alert-lifetime"},
+                      without({command.option("--alertmanager")}), "add --alertmanager");
+    command.option("--exec-timeout").unused_if(without({command.option("--exec")}), "it limits the commands of --exec");
 }
 
 void add_alert_per_queue(Command command, alerts::Receivers& options)
 {
-    command.under("Alerts").add_flag("--alert-per-queue", options.per_queue,
-                                     "give each queue its own alert, with the labels vhost and queue");
+    command.under("Alerts")
+        .add_flag("--alert-per-queue", options.per_queue,
+                  "give each queue its own alert, with the labels vhost and queue")
+        .unused_if(without({command.option("--alertmanager")}), "add --alertmanager");
 }
 
 void withhold_alerts(alerts::Receivers& options, output::Console& console)

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "cmd/cli/command.hpp"
-#include "cmd/cli/needs.hpp"
 
 #include <optional>
 

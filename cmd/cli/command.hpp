@@ -1,5 +1,7 @@
 #pragma once
 
+#include "cmd/cli/traits.hpp"
+
 #include "base/error.hpp"
 #include "output/console.hpp"
 #include "session/session.hpp"
@@ -8,11 +10,13 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <vector>
 
 namespace CLI {
 class App;
-}
+class Option;
+} // namespace CLI
 namespace rmqha::cmd {
 
 /// What every command gets: its cluster and the world it acts in, and how it is to answer.
@@ -64,22 +68,32 @@ using Action = std::function<ExitStatus(Context&)>;
 /// included. Called instead of writing an error to stderr; must not throw.
 using Failed = std::function<ExitStatus(output::Console&, base::Error const&)>;
 
-/// What a command does to the cluster, or to files, and so what --dry-run makes of it.
-enum class Effect {
-    changes, ///< nothing can be shown beforehand: --dry-run is refused
-    plans,   ///< with --dry-run it shows what it would change, and changes nothing
-    reads,   ///< --dry-run makes no difference
+/// About the options of a run, once all have their values.
+using OptionCondition = std::function<bool(Context&)>;
+
+/// An option that has no effect under a condition.
+struct UnusedRule {
+    CLI::Option const* option;
+    OptionCondition applies;
+    char const* reason;
 };
 
 /// What commands do, and how those with a way of their own tell that they failed.
 struct Behaviour {
     Action action;
     Failed failed;
-    Effect effect = Effect::changes;
+    Traits traits{Need::nothing, Effect::reads, Scope::local};
     std::vector<std::function<void(Context&)>> checks{}; ///< of the options; they run first, and warn or throw
     bool is_list = false;                                ///< it takes --format csv
     bool* if_exists = nullptr;                           ///< what --if-exists sets; null: it has no such option
     bool own_if_exists = false;                          ///< that, unless the command reads it too
+    // What the options say of themselves: see Option.
+    std::vector<UnusedRule> unused{};
+    std::set<CLI::Option const*> safeguards{};
+    std::vector<CLI::Option const*> only_reading{};
+    std::vector<CLI::Option const*> changed_contexts{};
+    CLI::Option const* changed_vhost = nullptr;
+    OptionCondition spares_own_context{};
 };
 using Behaviours = std::map<CLI::App const*, Behaviour>;
 

@@ -279,7 +279,7 @@ void add_completion(Command root)
         {{"source <(rmqha completion bash)", "complete in this bash; add the line to ~/.bashrc to keep it"},
          {"rmqha completion zsh > \"${fpath[1]}/_rmqha\"", "complete in every new zsh"},
          {"rmqha completion fish > ~/.config/fish/completions/rmqha.fish", "complete in fish"}});
-    command.set_action(Effect::reads, [script](Context& context) {
+    command.set_action({Need::nothing, Effect::reads, Scope::local}, [script](Context& context) {
         context.console.answer(*script);
         return base::ExitCode::ok;
     });
@@ -291,7 +291,7 @@ void add_completion(Command root)
     words.set_help_flag();
     words.fallthrough(false);
     words.prefix_command();
-    helper.set_action(Effect::reads, [&words, &tree = root.app()](Context& context) {
+    helper.set_action({Need::nothing, Effect::reads, Scope::local}, [&words, &tree = root.app()](Context& context) {
         return complete(tree, words.remaining(), context);
     });
     add_names_helper(root);

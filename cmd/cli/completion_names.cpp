@@ -133,7 +133,7 @@ void add_names_helper(Command root)
     helper.app().group("");
     helper.add_text("kind", options->kind, "KIND", "").required();
     helper.add_text("prefix", options->prefix, "PREFIX", "");
-    helper.set_action(Effect::reads,
+    helper.set_action({Need::nothing, Effect::reads, Scope::local},
                       [options](Context& context) { return print_names(context, options->kind, options->prefix); });
 }
 

@@ -7,9 +7,11 @@
 
 namespace rmqha::cmd {
 
-/// The vhosts of --only-vhost, or else of the context's only_vhost.
+/// The vhosts that a command is limited to.
 struct OnlyVhosts {
     std::vector<std::string> names; ///< empty: all
+    bool is_given_vhost = false;    ///< the one name is that of --vhost, its variable or a URI
+    bool is_widened = false;        ///< by --all-vhosts
 
     bool empty() const { return names.empty(); }
     bool has(std::string const& vhost) const { return empty() || std::ranges::count(names, vhost) > 0; }
@@ -32,11 +34,11 @@ void add_only_vhost(Command command, OnlyVhosts& vhosts, std::string const& help
 /// `verb`: "check".
 Option add_all_vhosts(Command command, bool& all_vhosts, OnlyVhosts& vhosts, std::string const& verb);
 
-/// For a command that cannot be limited, and changes something: it is refused in a context with only_vhost. Also warns
-/// of --vhost, see set_all_vhosts().
-void refuse_only_vhost(Command command, std::string const& reason);
+/// For a change or an export that spans vhosts: --only-vhost and --all-vhosts. Without these, a vhost that is given is
+/// the limit, if `applies` says so or is null; else only_vhost is. A change must be within only_vhost in any case.
+void add_vhost_limit(Command command, OnlyVhosts& vhosts, std::string const& help, OptionCondition applies = {});
 
-/// For files that are about the vhosts `named`, where "" stands for the cluster: warns of those that are left out.
+/// For files that are about the vhosts `named`, where "" stands for the cluster: names those that are left out.
 /// Throws Error(data) if none remains.
 void report_left_out(Context& context, OnlyVhosts const& vhosts, std::set<std::string> const& named);
 

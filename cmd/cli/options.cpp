@@ -50,13 +50,7 @@ Option Option::required() const
 
 Option Option::refuse_empty() const
 {
-    auto const refuse = [option = m_option](std::string const& value) {
-        if (value.empty()) {
-            throw base::Error(base::ExitCode::usage, typed_name(*option) + " is empty", base::k_unset_variable_hint);
-        }
-        return std::string();
-    };
-    m_option->check(refuse, "");
+    refuse_empty_value(*m_option);
     return *this;
 }
 
@@ -84,6 +78,68 @@ Option Option::suggest(std::vector<std::string> const& values) const
     return *this;
 }
 
+Option Option::unused_if(OptionCondition condition, char const* reason) const
+{
+    m_command->unused.push_back({m_option, std::move(condition), reason});
+    return *this;
+}
+
+Option Option::safeguard() const
+{
+    m_command->safeguards.insert(m_option);
+    return *this;
+}
+
+Option Option::only_reads() const
+{
+    m_command->only_reading.push_back(m_option);
+    return *this;
+}
+
+Option Option::changes_context() const
+{
+    m_command->changed_contexts.push_back(m_option);
+    return *this;
+}
+
+Option Option::changes_vhost() const
+{
+    m_command->changed_vhost = m_option;
+    return *this;
+}
+
+std::vector<std::string> Option::values() const
+{
+    return given_values(*m_option);
+}
+
+OptionCondition with(std::vector<Option> options)
+{
+    return [options = std::move(options)](Context& /*context*/) {
+        return std::ranges::any_of(options, [](Option one) { return !one.values().empty(); });
+    };
+}
+
+OptionCondition without(std::vector<Option> options)
+{
+    return std::not_fn(with(std::move(options)));
+}
+
+OptionCondition with_value(Option option, std::vector<std::string> values)
+{
+    return [option, values = std::move(values)](Context& /*context*/) {
+        auto const given = option.values();
+        return !given.empty() && std::ranges::contains(values, given.back());
+    };
+}
+
+OptionCondition both(OptionCondition first, OptionCondition second)
+{
+    return [first = std::move(first), second = std::move(second)](Context& context) {
+        return first(context) && second(context);
+    };
+}
+
 Command Command::add_command(std::string const& name, std::string const& help) const
 {
     m_app->require_subcommand(1);
@@ -99,33 +155,57 @@ Command Command::under(char const* heading) const
     return command;
 }
 
-void Command::set_action(Effect effect, Action action) const
+void Command::set_action(Traits traits, Action action) const
 {
-    auto& behaviour = (*m_behaviours)[m_app];
-    behaviour.effect = effect;
-    behaviour.action = std::move(action);
+    behaviour().traits = traits;
+    behaviour().action = std::move(action);
+    if (traits.scope == Scope::cluster && changes_cluster(traits.effect)) {
+        m_app->add_flag("--all-vhosts")->description("go ahead although a vhost is given; this acts on all of them");
+    }
+}
+
+void Command::set_spares_own_context(OptionCondition condition) const
+{
+    behaviour().spares_own_context = std::move(condition);
+}
+
+Option Command::option(std::string const& name) const
+{
+    for (auto* app = m_app; app != nullptr; app = app->get_parent()) {
+        if (auto* const found = app->get_option_no_throw(name)) {
+            return {*found, behaviour()};
+        }
+    }
+    throw std::logic_error(fmt::format("{} has no option {}", path_of(*m_app), name));
+}
+
+void Command::unused_if(std::initializer_list<char const*> names, OptionCondition const& condition,
+                        char const* reason) const
+{
+    for (auto const* const name : names) {
+        option(name).unused_if(condition, reason);
+    }
 }
 
 void Command::set_failed(Failed failed) const
 {
-    (*m_behaviours)[m_app].failed = std::move(failed);
+    behaviour().failed = std::move(failed);
 }
 
 void Command::set_list() const
 {
-    (*m_behaviours)[m_app].is_list = true;
+    behaviour().is_list = true;
 }
 
 void Command::add_if_exists(std::string const& noun, bool* target) const
 {
-    auto& behaviour = (*m_behaviours)[m_app];
-    behaviour.if_exists = target != nullptr ? target : &behaviour.own_if_exists;
-    add_flag("--if-exists", *behaviour.if_exists, fmt::format("succeed if there is no such {}", noun));
+    behaviour().if_exists = target != nullptr ? target : &behaviour().own_if_exists;
+    add_flag("--if-exists", *behaviour().if_exists, fmt::format("succeed if there is no such {}", noun));
 }
 
 void Command::add_check(std::function<void(Context&)> check) const
 {
-    (*m_behaviours)[m_app].checks.push_back(std::move(check));
+    behaviour().checks.push_back(std::move(check));
 }
 
 void Command::set_examples(std::vector<Example> const& examples) const
@@ -149,7 +229,7 @@ Option Command::added(CLI::Option* option) const
     if (m_heading != nullptr) {
         option->group(m_heading);
     }
-    return Option(*option);
+    return {*option, behaviour()};
 }
 
 Option Command::add_flag(std::string const& names, bool& target, std::string const& help) const

@@ -27,7 +27,7 @@ namespace rmqha::cmd {
 /// An option or argument of a command. A handle: what is called on a copy is done to the one option.
 class Option {
 public:
-    explicit Option(CLI::Option& option) : m_option(&option) {}
+    Option(CLI::Option& option, Behaviour& command) : m_option(&option), m_command(&command) {}
 
     /// A required argument also refuses an empty value, unless its help says what "" means.
     Option required() const;
@@ -42,10 +42,32 @@ public:
     Option delimiter(char letter) const;
     /// Values that the shell completes, and that are too many for the help's left column.
     Option suggest(std::vector<std::string> const& values) const;
+    /// Typed while the condition holds, it gets "--x has no effect: " and `reason`, a literal.
+    Option unused_if(OptionCondition condition, char const* reason) const;
+    /// It could narrow a change or make it safer, so it is refused where another option would get that warning.
+    Option safeguard() const;
+    /// With it, the command changes nothing.
+    Option only_reads() const;
+    /// It names contexts whose clusters the command changes.
+    Option changes_context() const;
+    /// It names another vhost that the command changes.
+    Option changes_vhost() const;
+
+    /// From any source; empty also for a switch that is off. Call it once the options have their values.
+    std::vector<std::string> values() const;
 
 private:
     CLI::Option* m_option;
+    Behaviour* m_command;
 };
+
+/// Any of them is given.
+OptionCondition with(std::vector<Option> options);
+/// None of them is given.
+OptionCondition without(std::vector<Option> options);
+/// Its value is one of these.
+OptionCondition with_value(Option option, std::vector<std::string> values);
+OptionCondition both(OptionCondition first, OptionCondition second);
 
 /// What a number may be, both ends included.
 struct Range {
@@ -86,14 +108,16 @@ public:
     /// Headings of subcommands begin with "Commands": man/expand and the tests find them by that word.
     Command under(char const* heading) const;
 
-    /// What the command does. The effect decides about --dry-run, and the suite dry-run checks it.
-    void set_action(Effect effect, Action action) const;
+    /// What the command is, and what it does.
+    void set_action(Traits traits, Action action) const;
     /// The same for a function (Context&, Options const&) that gets what the options have put in `options`.
     template <typename Function, typename Options>
-    void set_action(Effect effect, Function function, std::shared_ptr<Options> const& options) const
+    void set_action(Traits traits, Function function, std::shared_ptr<Options> const& options) const
     {
-        set_action(effect, [function, options](Context& context) -> ExitStatus { return function(context, *options); });
+        set_action(traits, [function, options](Context& context) -> ExitStatus { return function(context, *options); });
     }
+    /// While the condition holds, it changes other clusters only.
+    void set_spares_own_context(OptionCondition condition) const;
     void set_failed(Failed failed) const;
     /// Lets it take --format csv.
     void set_list() const;
@@ -107,6 +131,12 @@ public:
 
     /// Text for --help that depends on the value of an argument, which is empty when none was typed.
     void add_help_for(std::string const& argument, std::function<std::string(std::string const&)> help) const;
+
+    /// One that was added before, here or for all commands. Throws std::logic_error for any other name.
+    Option option(std::string const& name) const;
+    /// Option::unused_if() for each of them.
+    void unused_if(std::initializer_list<char const*> names, OptionCondition const& condition,
+                   char const* reason) const;
 
     Option add_flag(std::string const& names, bool& target, std::string const& help) const;
 
@@ -163,6 +193,7 @@ public:
 
     /// For what looks at the option tree as a whole.
     CLI::App& app() const { return *m_app; }
+    Traits const& traits() const { return behaviour().traits; }
 
 private:
     using Reader = std::function<void(std::string const& option, std::string const& value)>;
@@ -174,6 +205,7 @@ private:
     Option add_choice_of(std::string const& names, std::function<void(std::size_t)> set,
                          std::vector<std::string> const& words, std::string const& help) const;
     Option added(CLI::Option* option) const;
+    Behaviour& behaviour() const { return (*m_behaviours)[m_app]; }
 
     CLI::App* m_app;
     Behaviours* m_behaviours;

@@ -5,7 +5,7 @@
 #include "cmd/cli/help.hpp"
 #include "cmd/cli/misspelt_variables.hpp"
 #include "cmd/cli/options.hpp"
-#include "cmd/cli/read_only.hpp"
+#include "cmd/cli/scope.hpp"
 #include "cmd/cli/shared.hpp"
 #include "cmd/cli/stray_word.hpp"
 #include "cmd/cli/tree.hpp"
@@ -272,25 +272,28 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
             }
         }
         session::ReleaseWatch watch(environment.network, *console);
-        bool const changes = chosen(root, behaviours).effect != Effect::reads;
+        auto command = chosen(root, behaviours);
+        bool const changes = command.traits.effect != Effect::reads;
         Environment const watched{environment.stop, environment.clock, changes ? watch : environment.network,
                                   environment.streams, environment.confirm};
         auto const context = make_context(watched, *console, options, configuration);
         warn_of_empty_values(*context, empty_values);
-        options.has_dry_run = chosen(root, behaviours).effect != Effect::changes;
+        options.has_dry_run = command.traits.effect != Effect::changes_at_once;
         check_dry_run(root, options);
-        check_format(root, chosen(root, behaviours), options);
-        auto command = chosen(root, behaviours);
-        warn_of_unused_options(root, *context, command.effect, overwritten);
-        if (changes && command.action) {
+        check_format(root, command, options);
+        for (auto const& option : overwritten) {
+            console->warn(option + " was given more than once, and only the last value counts");
+        }
+        check_unused_options(root, behaviours, *context);
+        if (changes) {
             command.checks.emplace(command.checks.begin(),
-                                   [&](Context& given) { refuse_changes_if_read_only(root, given, command.effect); });
+                                   [&](Context& given) { enforce_scope(root, command, given); });
             command.checks.emplace_back([&](Context& given) {
                 check_stray_words(given, {*chosen_commands(root).back(), behaviours});
             });
         }
         command.checks.emplace_back([&](Context& given) {
-            await_broker(given, {.needs = needs_of(command_name(root)),
+            await_broker(given, {.needs = command.traits.needs,
                                  .time = options.wait_for_broker,
                                  .reports_outage = static_cast<bool>(command.failed)});
         });

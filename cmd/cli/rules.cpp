@@ -1,7 +1,7 @@
 #include "cmd/cli/rules.hpp"
 
 #include "cmd/cli/options.hpp"
-#include "cmd/cli/read_only.hpp"
+#include "cmd/cli/scope.hpp"
 #include "cmd/cli/unused_input.hpp"
 
 namespace rmqha::cmd {
@@ -48,6 +48,14 @@ void add_rule_options(Command command, RuleOptions& options)
     thresholds.add_number("--leader-skew-max", defaults.leaders_skew_max, {0, 1'000'000},
                           "percentage by which a node may exceed its share of leaders (default 50); up to 9 extra "
                           "leaders are never reported");
+}
+
+void add_status_rules(Command command)
+{
+    command.option("--end-to-end-max").unused_if(without({command.option("--end-to-end")}), "add --end-to-end");
+    command.unused_if({"--queue-backlog-max", "--stuck-after", "--message-age-max", "--replica-lag-max", "--replicas",
+                       "--leader-skew-max", "--baseline"},
+                      with({command.option("--no-queues")}), "it is about queues; omit --no-queues");
 }
 
 void add_status_vhosts(Command command, RuleOptions& options)

@@ -33,6 +33,8 @@ inline constexpr auto* k_thresholds_heading = "Thresholds (override the context)
 void add_rule_options(Command command, RuleOptions& options);
 
 /// For the commands that show all findings.
+/// For the views that have --no-queues, after their other options: says which of those it leaves without effect.
+void add_status_rules(Command command);
 void add_status_vhosts(Command command, RuleOptions& options);
 
 /// For the commands that apply silences.

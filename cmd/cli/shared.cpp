@@ -204,6 +204,21 @@ private:
     std::optional<base::Credentials> m_credentials;
 };
 
+/// What any source says for one of config::options(). Empty also if the settings are refused: the command reports that.
+std::string setting_of(Context& context, std::string const& name)
+{
+    try {
+        return context.configuration().text(name);
+    } catch (Error const&) {
+        return {};
+    }
+}
+
+OptionCondition with_setting(std::string const& name, std::vector<std::string> const& values)
+{
+    return [=](Context& context) { return std::ranges::contains(values, setting_of(context, name)); };
+}
+
 } // namespace
 
 void add_shared_options(Command root, SharedOptions& options)
@@ -229,6 +244,13 @@ void add_shared_options(Command root, SharedOptions& options)
         }
         added->group(option.group);
     }
+
+    root.unused_if({"--token-scope", "--token-audience", "--token-cacert"}, with_setting("token_endpoint", {""}),
+                   "add --token-endpoint");
+    root.unused_if({"--runner-container", "--runner-pod"}, with_setting("runner.kind", {"local", "ssh"}),
+                   "it is for --runner-kind docker or kubectl");
+    root.unused_if({"--runner-user", "--runner-service"}, with_setting("runner.kind", {"docker", "kubectl"}),
+                   "it is for hosts, not for containers");
 
     root.under("Nodes").add_duration(k_wait_for_broker, options.wait_for_broker,
                                      "first wait up to this long for a broker that is still starting");

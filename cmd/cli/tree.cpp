@@ -1,7 +1,6 @@
 #include "cmd/cli/tree.hpp"
 
 #include "cmd/cli/habits.hpp"
-#include "cmd/cli/options.hpp"
 
 #include "base/error.hpp"
 #include "base/file.hpp"
@@ -273,12 +272,21 @@ std::string command_name(CLI::App& root)
     return chain.empty() ? "" : CLI::detail::find_and_replace(path_of(*chain.back()), ".", " ");
 }
 
-std::vector<std::string> given_values(CLI::App& root, std::string const& option)
+std::vector<std::string> given_values(CLI::Option const& option)
 {
-    auto const* const found = option_of(chosen_commands(root).back(), option);
-    bool const is_off =
-        found == nullptr || found->count() == 0 || (found->get_items_expected_max() == 0 && !found->as<bool>());
-    return is_off ? std::vector<std::string>{} : found->results();
+    bool const is_off = option.count() == 0 || (option.get_items_expected_max() == 0 && !option.as<bool>());
+    return is_off ? std::vector<std::string>{} : option.results();
+}
+
+void refuse_empty_value(CLI::Option& option)
+{
+    auto const refuse = [&option](std::string const& value) {
+        if (value.empty()) {
+            throw Error(ExitCode::usage, typed_name(option) + " is empty", base::k_unset_variable_hint);
+        }
+        return std::string();
+    };
+    option.check(refuse, "");
 }
 
 namespace {
@@ -349,7 +357,7 @@ void normalise(CLI::App& root)
             option->transform(as_typed);
             bool const is_flag = option->get_items_expected_max() == 0;
             if (is_flag) { // CLI11 2.4 takes "--yes=" for "--yes"
-                Option(*option).refuse_empty();
+                refuse_empty_value(*option);
             }
             if (is_flag || option->get_positional()) {
                 continue;

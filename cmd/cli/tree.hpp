@@ -50,8 +50,10 @@ std::vector<CLI::Option*> settable_options(CLI::App& app);
 std::vector<CLI::App*> chosen_commands(CLI::App& root);
 /// The same in words: "queue declare".
 std::string command_name(CLI::App& root);
-/// What an option of the chosen command has, from any source. Empty also for a switch that is off.
-std::vector<std::string> given_values(CLI::App& root, std::string const& option);
+/// What an option has, from any source. Empty also for a switch that is off.
+std::vector<std::string> given_values(CLI::Option const& option);
+/// Makes an empty value an Error(usage), from any source.
+void refuse_empty_value(CLI::Option& option);
 /// The long names of the options on the command line. Call it before fill_in().
 std::set<std::string> typed_options(CLI::App& root);
 /// Those of them that take one value, and were typed with several different ones. Call it before fill_in().

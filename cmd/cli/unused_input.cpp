@@ -48,20 +48,4 @@ void warn_of_unused_vhost(Context& context, std::string const& reason)
     }
 }
 
-void set_all_vhosts(Command command, std::string const& reason)
-{
-    command.add_check([reason](Context& context) { warn_of_unused_vhost(context, reason); });
-}
-
-void warn_of_other_vhosts(Context& context, std::set<std::string> vhosts)
-{
-    vhosts.erase(context.settings().vhost);
-    if (vhosts.erase("") > 0 && vhosts.empty()) {
-        warn_of_unused_vhost(context, "it also changes users or global parameters, which belong to the whole cluster");
-    } else if (!vhosts.empty()) {
-        auto const more = vhosts.size() > 1 ? " and " + base::counted(vhosts.size() - 1, "other") : "";
-        warn_of_unused_vhost(context, fmt::format(R"(it also reaches vhost "{}"{})", *vhosts.begin(), more));
-    }
-}
-
 } // namespace rmqha::cmd

@@ -20,10 +20,5 @@ void warn_if_typed(Context& context, std::string const& option, std::string cons
 
 /// If --vhost was typed. `reason` follows "--vhost does not limit this command: ".
 void warn_of_unused_vhost(Context& context, std::string const& reason);
-/// The same before each run of a command that changes or exports what is in all vhosts.
-void set_all_vhosts(Command command, std::string const& reason);
-
-/// If --vhost was typed, and the command is about to change something in other `vhosts`; "" stands for the cluster.
-void warn_of_other_vhosts(Context& context, std::set<std::string> vhosts);
 
 } // namespace rmqha::cmd

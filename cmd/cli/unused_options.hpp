@@ -2,14 +2,11 @@
 
 #include "cmd/cli/command.hpp"
 
-#include <string>
-#include <vector>
-
 namespace rmqha::cmd {
 
-/// Warns of each typed option that the command cannot use, or that its other options leave without effect. Call it
-/// after fill_in(). `overwritten`: see overwritten_options().
-void warn_of_unused_options(CLI::App& root, Context& context, Effect effect,
-                            std::vector<std::string> const& overwritten);
+/// Reports each typed option that the chosen command cannot use, by its Traits, or that other options leave without
+/// effect, by the rules on the options. Throws Error(usage) for a safeguard, and warns of any other. Call it after
+/// fill_in().
+void check_unused_options(CLI::App& root, Behaviours const& behaviours, Context& context);
 
 } // namespace rmqha::cmd

@@ -21,9 +21,11 @@ void add_client_choice(Command command, ClientChoiceOptions& options, Effect eff
                              ? "only the connections that have carried nothing but heartbeats for this long"
                              : "only the connections that have carried nothing but heartbeats for this long; waiting "
                                "consumers stay, unless CONNECTION or --queue names them");
-    add_only_vhost(command, options.vhosts, "only the connections to this vhost",
-                   [&options](Context&) { return options.queue.empty(); });
-    if (effect != Effect::reads) {
+    auto const* const vhost_help = "only the connections to this vhost";
+    if (effect == Effect::reads) {
+        add_only_vhost(command, options.vhosts, vhost_help, without({queue}));
+    } else {
+        add_vhost_limit(command, options.vhosts, vhost_help);
         user.refuse_empty();
         queue.refuse_empty();
     }

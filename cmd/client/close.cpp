@@ -1,5 +1,4 @@
 #include "cmd/cli/options.hpp"
-#include "cmd/cli/unused_input.hpp"
 #include "cmd/client/commands.hpp"
 #include "cmd/page/losses.hpp"
 
@@ -168,11 +167,6 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
         answer_closed(context, {}, {}, {});
         return base::ExitCode::ok;
     }
-    if (choice.vhosts.empty() && std::ranges::any_of(clients, [&](flow::Client const& one) {
-            return one.connection.vhost != context.settings().vhost;
-        })) {
-        warn_of_unused_vhost(context, "it also closes connections to other vhosts; for one, use --only-vhost");
-    }
     if (context.wants_table()) {
         context.console.answer(client_list(clients).table(context.console.layout()));
         context.console.flush();
@@ -218,7 +212,7 @@ void add_client_close(Command client)
 {
     auto const options = std::make_shared<CloseOptions>();
     auto const command = client.add_command("close", "Close connections, so that their messages are redelivered");
-    add_client_choice(command, options->choice, Effect::plans);
+    add_client_choice(command, options->choice, Effect::changes);
     command.add_flag("--force", options->force,
                      "close them even if that loses messages, as in exclusive or auto-delete queues");
     command.add_if_exists("connection", &options->choice.if_exists);
@@ -226,7 +220,7 @@ void add_client_close(Command client)
         {{"rmqha client close 10.0.0.5:41234", "one connection, after a question"},
          {"rmqha client close --queue orders --dry-run", "show the consumers that would be closed"},
          {"rmqha client close --idle-for 30m --of-user shop --yes", "close what an application has leaked"}});
-    command.set_action(Effect::plans, close_clients, options);
+    command.set_action({needs::k_api, Effect::changes, Scope::vhosts}, close_clients, options);
 }
 
 } // namespace rmqha::cmd

@@ -125,7 +125,7 @@ void add_client_list(Command client)
                           {"rmqha client list --queue orders", "who consumes from this queue?"},
                           {"rmqha client list --idle-for 30m", "connections that may have been forgotten"},
                           {"rmqha client list --consumers --format csv", "all consumers, for a spreadsheet"}});
-    command.set_action(Effect::reads, list_clients, options);
+    command.set_action({needs::k_api, Effect::reads, Scope::vhosts}, list_clients, options);
 }
 
 } // namespace rmqha::cmd

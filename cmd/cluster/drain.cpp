@@ -235,19 +235,22 @@ void add_cluster_drain(Command cluster)
 {
     auto const options = std::make_shared<DrainOptions>();
     constexpr auto* k_node = "Node: rabbit2, rabbit@rabbit2, its address, or its number in a local cluster";
+    auto const has_deadline = [](Context& context) { return context.configuration().given_deadline().has_value(); };
     auto const drain = cluster.add_command(
         "drain", "Put a node into maintenance mode: its clients and leaders move to the other nodes");
     drain.add_text("node", options->node, "NODE", k_node).required();
-    drain.add_duration("--wait", options->wait, "Longest wait until clients and leaders have left (default 2m)");
+    drain.add_duration("--wait", options->wait, "Longest wait until clients and leaders have left (default 2m)")
+        .unused_if(has_deadline, "--deadline takes its place");
     drain.add_flag("--force", options->force, "Do it even if the cluster cannot spare the node now");
     drain.set_examples({{"rmqha cluster drain rabbit2", "exits 0 when its clients and leaders have left"}});
-    drain.set_action(Effect::plans, drain_node, options);
+    drain.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, drain_node, options);
 
     auto const revive =
         cluster.add_command("revive", "End a node's maintenance mode, and wait until it accepts clients");
     revive.add_text("node", options->node, "NODE", k_node).required();
-    revive.add_duration("--wait", options->wait, "Longest wait until it accepts clients (default 2m)");
-    revive.set_action(Effect::plans, revive_node, options);
+    revive.add_duration("--wait", options->wait, "Longest wait until it accepts clients (default 2m)")
+        .unused_if(has_deadline, "--deadline takes its place");
+    revive.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, revive_node, options);
 }
 
 } // namespace rmqha::cmd

@@ -118,7 +118,7 @@ void add_cluster_enable_flags(Command cluster)
                  "Feature flag; repeat for more (default: all stable flags except khepri_db)");
     sub.set_examples({{"rmqha cluster enable-flags", "after an upgrade; this rules out a rollback"},
                       {"rmqha cluster enable-flags khepri_db", "move the metadata store to Khepri; asks first"}});
-    sub.set_action(Effect::plans, enable_feature_flags, options);
+    sub.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, enable_feature_flags, options);
 }
 
 } // namespace rmqha::cmd

@@ -159,7 +159,7 @@ void add_cluster_forget(Command cluster)
     add_resume(sub, options->resume);
     sub.set_examples({{"rmqha cluster forget rabbit4 --dry-run", "what queues would lose, and the commands"},
                       {"rmqha cluster forget rabbit@rabbit4 --yes", "asks nothing"}});
-    sub.set_action(Effect::plans, forget_node, options);
+    sub.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, forget_node, options);
 }
 
 } // namespace rmqha::cmd

@@ -234,7 +234,7 @@ void add_cluster_form(Command cluster)
         {{"rmqha cluster form prod.toml --dry-run", "check the nodes, and show the steps"},
          {"rmqha cluster form prod.toml", "run them; the second time, there is nothing to do"},
          {"rmqha cluster form prod.toml --emit sh > form.sh", "the same steps, to read and run yourself"}});
-    form.set_action(Effect::plans, form_cluster, options);
+    form.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, form_cluster, options);
 }
 
 void add_cluster_dissolve(Command cluster)
@@ -245,7 +245,7 @@ void add_cluster_dissolve(Command cluster)
     add_emit(dissolve, ends->emit);
     add_resume(dissolve, ends->resume);
     dissolve.set_examples({{"rmqha cluster dissolve prod.toml --dry-run", "what is lost, and the steps"}});
-    dissolve.set_action(Effect::plans, dissolve_cluster, ends);
+    dissolve.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, dissolve_cluster, ends);
 }
 
 } // namespace rmqha::cmd

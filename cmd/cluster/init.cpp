@@ -136,14 +136,16 @@ struct Target {
     Command command;
     Options options;
 
-    Target(Command init, std::string const& name, std::string const& help, InitRun run)
+    Target(Command init, std::string const& name, std::string const& help, InitRun run, Need needs = Need::json)
         : command(init.add_command(name, help)), options(std::make_shared<InitOptions>())
     {
-        command.set_action(Effect::plans, run, options);
+        command.set_action({needs, Effect::writes_files, Scope::local}, run, options);
         command.add_text("-o,--output", options->deployment.folder, "DIR",
                          "Directory for the files (default: the name of the cluster); - prints a single file");
         command.add_flag("--force", options->deployment.force,
                          "Replace files that were changed; secrets are always kept");
+        command.unused_if({"--force", "--format"}, with_value(command.option("--output"), {"-"}),
+                          "--output - prints the file itself");
     }
 
     void add_broker() const
@@ -256,13 +258,14 @@ void add_cluster_init(Command cluster)
         cluster.add_command("init", "Write the files that deploy a cluster, each setting with its reason");
 
     Target const compose(init, "compose", "Docker Compose: all nodes on one host, for development and tests",
-                         init_compose);
+                         init_compose, Need::json | Need::hosts);
     compose.add_broker();
     compose.add_nodes();
     compose.add_monitor();
     compose.command.set_examples({{"rmqha cluster init compose --name dev", "then: cd dev && docker compose up -d"}});
 
-    Target const kubernetes(init, "kubernetes", "Kubernetes, without an operator", init_kubernetes);
+    Target const kubernetes(init, "kubernetes", "Kubernetes, without an operator", init_kubernetes,
+                            Need::json | Need::hosts);
     kubernetes.add_broker();
     kubernetes.add_pods();
     kubernetes.add_monitor();

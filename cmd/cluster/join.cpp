@@ -181,7 +181,7 @@ void add_cluster_join(Command cluster)
     add_resume(sub, options->resume);
     sub.set_examples({{"rmqha cluster join rabbit4 --to rabbit1 --dry-run", "check both, and show the commands"},
                       {"rmqha cluster join rabbit@rabbit4 --to rabbit@rabbit1", "then do it"}});
-    sub.set_action(Effect::plans, join_cluster, options);
+    sub.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, join_cluster, options);
 }
 
 } // namespace rmqha::cmd

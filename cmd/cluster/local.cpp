@@ -155,7 +155,9 @@ ExitCode list(Context& context, ListStyle const& style)
 
 void add_up(LocalGroup const& group)
 {
-    auto const sub = group.add("up", "Start a local cluster of real RabbitMQ nodes", up, Effect::changes);
+    auto const sub = group.add("up", "Start a local cluster of real RabbitMQ nodes", up,
+                               {needs::k_local | Need::deadline, Effect::changes_at_once, Scope::local});
+    sub.set_spares_own_context([](Context& /*context*/) { return true; });
     auto& wanted = group.options->up;
     group.add_name(sub);
     sub.add_number("--nodes", wanted.nodes, {.low = 1, .high = 9}, "Number of nodes, 1 to 9 (default 3)");
@@ -180,9 +182,13 @@ void add_up(LocalGroup const& group)
 
 void add_down(LocalGroup const& group)
 {
-    auto const sub = group.add("down", "Stop a local cluster and delete all its data", down, Effect::changes);
+    auto const sub = group.add("down", "Stop a local cluster and delete all its data", down,
+                               {needs::k_local, Effect::changes_at_once, Scope::local});
     auto const name = group.add_name(sub);
-    sub.add_flag("--all", group.options->all, "All local clusters of this user").excludes(name);
+    auto const all = sub.add_flag("--all", group.options->all, "All local clusters of this user").excludes(name);
+    sub.option("--context")
+        .unused_if(with({all}), "--all removes every local cluster; for one, omit --all")
+        .safeguard();
     sub.add_if_exists("cluster");
 }
 
@@ -194,10 +200,10 @@ base::TimePoint deadline_of_local(Context& context)
     return given ? context.clock.now() + *given : base::k_never;
 }
 
-Command LocalGroup::add(std::string const& name, std::string const& help, Run run, Effect effect) const
+Command LocalGroup::add(std::string const& name, std::string const& help, Run run, Traits traits) const
 {
     auto const sub = cluster.add_command(name, help);
-    sub.set_action(effect, run, options);
+    sub.set_action(traits, run, options);
     return sub;
 }
 
@@ -218,13 +224,13 @@ void add_local_clusters(LocalGroup const& group)
     auto const style = std::make_shared<ListStyle>();
     auto const sub = group.cluster.add_command("list", "List the local clusters of this user");
     add_list_options(sub, *style, cluster_list({}).names());
-    sub.set_action(Effect::reads, list, style);
+    sub.set_action({Need::json, Effect::reads, Scope::local}, list, style);
 }
 
 void add_cluster_status(LocalGroup const& group)
 {
     auto const sub = group.add("status", "Show the members of a cluster, their versions, and where they disagree",
-                               status, Effect::reads);
+                               status, {needs::k_hosts, Effect::reads, Scope::nodes});
     auto const name = group.add_name(sub);
     auto const file =
         sub.add_text("file", group.options->file, "[FILE]", "Compare the hosts with this file of rmqha cluster form")

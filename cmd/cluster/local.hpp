@@ -51,7 +51,7 @@ struct LocalGroup {
     Command cluster;
     std::shared_ptr<LocalOptions> options = std::make_shared<LocalOptions>();
 
-    Command add(std::string const& name, std::string const& help, Run run, Effect effect) const;
+    Command add(std::string const& name, std::string const& help, Run run, Traits traits) const;
     Option add_name(Command sub) const;
     Option add_wait(Command sub) const;
 };

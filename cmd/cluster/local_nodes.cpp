@@ -168,9 +168,10 @@ ExitCode ctl(Context& context, LocalOptions const& options)
     return static_cast<ExitCode>(status); // the tool's own; sysexits.h as ours are
 }
 
-void add_on_nodes(LocalGroup const& group, std::string const& name, std::string const& help, LocalGroup::Run run)
+void add_on_nodes(LocalGroup const& group, std::string const& name, std::string const& help, LocalGroup::Run run,
+                  Need needs)
 {
-    auto const sub = group.add(name, help, run, Effect::changes);
+    auto const sub = group.add(name, help, run, {needs::k_local | needs, Effect::changes_at_once, Scope::local});
     group.add_name(sub);
     sub.add_text("node", group.options->words, "NODE", "Node: 2, rabbit2 or rabbit2@localhost; repeat for more")
         .required();
@@ -182,7 +183,8 @@ void add_on_nodes(LocalGroup const& group, std::string const& name, std::string 
 
 void add_ctl(LocalGroup const& group)
 {
-    auto const sub = group.add("ctl", "Run rabbitmqctl or another RabbitMQ tool on a local node", ctl, Effect::changes);
+    auto const sub = group.add("ctl", "Run rabbitmqctl or another RabbitMQ tool on a local node", ctl,
+                               {Need::context | Need::deadline, Effect::changes_at_once, Scope::local});
     group.add_name(sub);
     // Two arguments, because CLI11 leaves the subcommand at "--" once its only argument has a value.
     sub.add_text("node", group.options->node, "[NODE]", "Node: 2, rabbit2 or rabbit2@localhost (default: the first)")
@@ -196,11 +198,12 @@ void add_ctl(LocalGroup const& group)
 
 void add_local_nodes(LocalGroup const& group)
 {
-    add_on_nodes(group, "kill", "Kill local nodes (SIGKILL)", kill);
-    add_on_nodes(group, "pause", "Freeze local nodes (SIGSTOP): their ports stay open, but do not answer", pause);
-    add_on_nodes(group, "resume", "Resume frozen local nodes (SIGCONT)", resume);
-    add_on_nodes(group, "stop", "Shut down local nodes, one after the other", stop);
-    add_on_nodes(group, "restart", "Restart local nodes, or start stopped ones", restart);
+    add_on_nodes(group, "kill", "Kill local nodes (SIGKILL)", kill, Need::login);
+    add_on_nodes(group, "pause", "Freeze local nodes (SIGSTOP): their ports stay open, but do not answer", pause,
+                 Need::login);
+    add_on_nodes(group, "resume", "Resume frozen local nodes (SIGCONT)", resume, Need::nothing);
+    add_on_nodes(group, "stop", "Shut down local nodes, one after the other", stop, Need::login | Need::deadline);
+    add_on_nodes(group, "restart", "Restart local nodes, or start stopped ones", restart, Need::login | Need::deadline);
     add_ctl(group);
 }
 

@@ -325,6 +325,8 @@ void add_rolling_options(Command command, RollingOptions& options)
                        "Log entries a member may lag behind its leader and still count (default 100000)");
     command.add_flag("--no-rebalance", options.no_rebalance, "Do not rebalance queue leaders at the end");
     add_emit(command, options.emit);
+    command.unused_if({"--wait", "--replica-lag-max"}, with({command.option("--emit")}),
+                      "the script of --emit has no such limit");
 }
 
 } // namespace
@@ -341,7 +343,7 @@ void add_cluster_rolling(Command cluster)
     restart.set_examples(
         {{"rmqha cluster rolling-restart --dry-run", "the plan, as commands to type"},
          {"rmqha cluster rolling-restart --yes", "without a question; if it stops, run it again to continue"}});
-    restart.set_action(Effect::plans, roll, restarts);
+    restart.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, roll, restarts);
 
     auto const upgrades = std::make_shared<RollingOptions>();
     auto const upgrade = cluster.add_command("rolling-upgrade",
@@ -360,7 +362,9 @@ void add_cluster_rolling(Command cluster)
     upgrade.set_examples({{"rmqha cluster rolling-upgrade --to 4.2.1 --hook 'ssh $RMQHA_NODE_HOST apt-get install -y "
                            "rabbitmq-server=4.2.1-1'",
                            "all nodes to 4.2.1"}});
-    upgrade.set_action(Effect::plans, roll, upgrades);
+    upgrade.option("--hook-timeout")
+        .unused_if(with({upgrade.option("--emit")}), "the script of --emit has no such limit");
+    upgrade.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, roll, upgrades);
 }
 
 } // namespace rmqha::cmd

@@ -57,7 +57,11 @@ std::vector<std::string> script_lines(std::vector<procedure::Command> const& com
 
 void add_emit(Command command, std::string& emit)
 {
-    command.add_choice("--emit", emit, {"sh"}, "Write the steps as a shell script instead of running them");
+    auto const option =
+        command.add_choice("--emit", emit, {"sh"}, "Write the steps as a shell script instead of running them")
+            .only_reads();
+    command.option("--format")
+        .unused_if(with({option}), "--emit prints a script; for the steps as JSON, use --dry-run");
 }
 
 void answer(Context& context, Script const& script)

@@ -1,4 +1,3 @@
-#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/own_text.hpp"
 #include "cmd/cli/procedures.hpp"
@@ -298,11 +297,12 @@ void add_cluster_secure(Command cluster)
         "--dir", options->folder, "DIR",
         "directory with their passwords, NAME.password; missing ones are generated (default: in the configuration "
         "directory)");
-    sub.add_flag("--check", options->check, "only report unsafe users, as monitor audit does");
+    auto const check =
+        sub.add_flag("--check", options->check, "only report unsafe users, as monitor audit does").only_reads();
+    sub.unused_if({"--admin", "--monitor", "--dir"}, with({check}), "--check creates no users");
     sub.set_examples({{"rmqha cluster secure", "on a fresh cluster; deletes guest last"},
                       {"rmqha cluster secure --check", "exits 0 if there is nothing to report"}});
-    refuse_only_vhost(sub, "the new users get permissions in all vhosts");
-    sub.set_action(Effect::plans, secure, options);
+    sub.set_action({needs::k_hosts, Effect::changes, Scope::cluster}, secure, options);
 }
 
 } // namespace rmqha::cmd

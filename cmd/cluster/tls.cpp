@@ -358,7 +358,7 @@ void add_cluster_tls(Command cluster)
     init.add_flag("--renew", making->renew, "Replace the nodes' certificates, and keep the CA");
     init.set_examples({{"rmqha cluster tls init rabbit1 rabbit2 rabbit3 --also mq.example.com",
                         "clients may use any of these names"}});
-    init.set_action(Effect::plans, init_tls, making);
+    init.set_action({Need::json, Effect::writes_files, Scope::local}, init_tls, making);
 
     add_cluster_tls_install(tls);
 
@@ -369,7 +369,7 @@ void add_cluster_tls(Command cluster)
     check.add_number("--days", checking->days, {0, 3650}, "Days that a certificate must still be valid (default 30)");
     check.set_examples(
         {{"rmqha --context prod cluster tls check --authority tls/ca.pem", "exits 1 when a client would refuse one"}});
-    check.set_action(Effect::reads, check_tls, checking);
+    check.set_action({needs::k_probing, Effect::reads, Scope::nodes}, check_tls, checking);
 }
 
 } // namespace rmqha::cmd

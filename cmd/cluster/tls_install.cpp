@@ -91,7 +91,7 @@ void add_cluster_tls_install(Command tls)
     auto const install = tls.add_command("install", "Copy the certificates and their settings to the nodes' hosts");
     install.add_text("dir", options->directory, "[DIR]", "Directory that tls init wrote (default tls)");
     install.set_examples({{"rmqha cluster tls install", "then restart the nodes with rolling-restart"}});
-    install.set_action(Effect::plans, install_tls, options);
+    install.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, install_tls, options);
 }
 
 } // namespace rmqha::cmd

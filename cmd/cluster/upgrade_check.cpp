@@ -38,7 +38,7 @@ void add_cluster_upgrade_check(Command cluster)
     add_upgrade_options(command, options->question);
     command.set_examples({{"rmqha cluster upgrade-check --to 4.3",
                            "exits 0 if the next step can be taken now, 1 if not, 3 if not everything is known"}});
-    command.set_action(Effect::reads, check_upgrade, options);
+    command.set_action({needs::k_hosts, Effect::reads, Scope::nodes}, check_upgrade, options);
 }
 
 } // namespace rmqha::cmd

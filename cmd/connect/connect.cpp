@@ -300,7 +300,10 @@ void add_connect(Command root)
          {"rmqha connect --pool 30 --hold 10m", "watch connections during maintenance"},
          {"u=$(rmqha connect --print uri); amqp-get --url=\"${u/@/:$PASS@}\" -q jobs",
           "give another tool the address of a working node"}});
-    sub.set_action(Effect::reads, connect, options);
+    sub.option("--format").unused_if(with({sub.option("--print")}), "--print chooses the output");
+    sub.unused_if({"--strategy", "--connection-attempts", "--retry-delay"}, with({sub.option("--all")}),
+                  "--all tries each node once");
+    sub.set_action({needs::k_client, Effect::reads, Scope::vhost}, connect, options);
 }
 
 } // namespace rmqha::cmd

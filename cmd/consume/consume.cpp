@@ -401,7 +401,16 @@ void add_consume(Command root)
          {"rmqha consume jobs --idle-timeout 2s > drained.txt", "drain a queue into a file"},
          {"rmqha consume jobs --parallel 4 --on-failure requeue -- ./work",
           "run a worker for each message, four at a time"}});
-    sub.set_action(Effect::changes, consume, options);
+    sub.option("--auto-ack")
+        .unused_if(with({sub.option("--count")}),
+                   "--count needs acknowledgements, so that no further message is taken");
+    sub.option("--prefetch")
+        .unused_if(both(with({sub.option("--auto-ack")}), without({sub.option("--count")})),
+                   "the broker ignores it without acknowledgements; omit --auto-ack")
+        .safeguard();
+    sub.unused_if({"--exclusive", "--consumer-priority"}, without({queue}),
+                  "an exchange is watched through a queue of its own");
+    sub.set_action({needs::k_load, Effect::changes_at_once, Scope::vhost}, consume, options);
 }
 
 } // namespace rmqha::cmd

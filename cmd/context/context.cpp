@@ -2,7 +2,6 @@
 #include "cmd/cli/lists.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_text.hpp"
-#include "cmd/cli/unused_input.hpp"
 #include "cmd/context/changes.hpp"
 #include "cmd/context/import.hpp"
 
@@ -295,17 +294,19 @@ void add_context(Command root)
     auto const style = std::make_shared<ListStyle>();
     add_list_options(lister, *style, context_list().names());
     lister.set_examples({{"rmqha context list", "the current one is marked"}});
-    lister.set_action(Effect::reads, list_contexts, style);
+    lister.set_action({needs::k_local, Effect::reads, Scope::local}, list_contexts, style);
 
     auto const shower = context.add_command("show", "Show the settings of a context; passwords are hidden");
     shower.add_text("name", options->name, "NAME", "context to show (default: the selected one)");
     shower.set_examples({{"rmqha context show prod --format json", "for scripts"}});
-    shower.set_action(Effect::reads, [options](Context& c) { return show(c, options->name); });
+    shower.set_action({needs::k_local, Effect::reads, Scope::local},
+                      [options](Context& c) { return show(c, options->name); });
 
     auto const user = context.add_command("use", "Make a context the default");
     user.add_text("name", options->name, "NAME", "context to use").required();
     user.set_examples({{"rmqha context use prod", "from now on, commands use prod without --context"}});
-    user.set_action(Effect::plans, [options](Context& c) { return use(c, options->name); });
+    user.set_action({Need::json, Effect::writes_files, Scope::local},
+                    [options](Context& c) { return use(c, options->name); });
 
     auto const setter =
         context.add_command("set", "Add a context or change its settings; comments in the file are kept");
@@ -317,8 +318,8 @@ void add_context(Command root)
     setter.set_examples({{"rmqha context set prod node=rabbit1 node=rabbit2,weight=2 user=ops", "two nodes, one user"},
                          {"rmqha context set prod thresholds.memory_usage_max=70", "change a threshold"},
                          {"rmqha context set prod vhost=", "back to the default"}});
-    set_all_vhosts(setter, "it is not saved either; to save it, give vhost=NAME");
-    setter.set_action(Effect::plans, [options](Context& c) { return set(c, options->name, options->words); });
+    setter.set_action({Need::json, Effect::writes_files, Scope::local},
+                      [options](Context& c) { return set(c, options->name, options->words); });
 
     auto const deleter =
         context.add_command("delete", "Delete a context; the cluster and password files are not touched");
@@ -326,7 +327,8 @@ void add_context(Command root)
     deleter.add_if_exists("context");
     deleter.set_examples({{"rmqha context delete staging", "forget the cluster"},
                           {"rmqha context delete ci --if-exists", "in a teardown script"}});
-    deleter.set_action(Effect::plans, [options](Context& c) { return remove(c, options->name); });
+    deleter.set_action({Need::json, Effect::writes_files, Scope::local},
+                       [options](Context& c) { return remove(c, options->name); });
 
     add_context_import(context);
 }

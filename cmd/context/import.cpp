@@ -171,7 +171,13 @@ void add_context_import(Command context)
         auto options = std::make_shared<ImportOptions>(defaults);
         command.add_text("cluster", options->search.name, "CLUSTER", name_help + " (default: the only one)");
         command.add_text("--as", options->name, "NAME", "name of the context (default: the cluster's)");
-        command.set_action(Effect::plans, import_cluster, options);
+        command.unused_if(
+            {"--runner-kind", "--runner-context"}, [](Context& /*context*/) { return true; },
+            "the import sets it; to choose where it looks, use --kube-context or --docker-context");
+        command.set_action(
+            {needs::k_by_name | Need::vhost | needs::k_amqp | Need::publishing | Need::hosts | Need::streaming,
+             Effect::writes_files, Scope::local},
+            import_cluster, options);
         return options;
     };
 

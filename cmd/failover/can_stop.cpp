@@ -196,7 +196,8 @@ void add_failover_can_stop(Command failover)
          {"rmqha failover can-stop", "each node on its own"},
          {"until rmqha failover can-stop b >/dev/null; do sleep 10; done",
           "wait before the next node of a rolling restart"}});
-    command.set_action(Effect::reads, can_stop, options);
+    command.option("--limit").unused_if(with_value(command.option("--format"), {"json", "ndjson"}), "JSON lists all");
+    command.set_action({needs::k_hosts, Effect::reads, Scope::nodes}, can_stop, options);
 }
 
 } // namespace rmqha::cmd

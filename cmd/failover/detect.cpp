@@ -97,7 +97,9 @@ void add_failover_detect(Command failover)
          {"rmqha failover detect --explain", "show the evidence"},
          {"rmqha failover detect --format json | jq -r '.nodes[] | select(.failed).name'",
           "list the failed nodes, for scripts"}});
-    command.set_action(Effect::reads, detect, options);
+    command.option("--explain")
+        .unused_if(with_value(command.option("--format"), {"json", "ndjson", "prometheus"}), "it is for the table");
+    command.set_action({needs::k_probing, Effect::reads, Scope::nodes}, detect, options);
 }
 
 } // namespace rmqha::cmd

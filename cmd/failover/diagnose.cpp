@@ -223,7 +223,7 @@ void add_failover_diagnose(Command failover)
                           {"kubectl logs --prefix -l app=rabbitmq --tail=-1 | rmqha failover diagnose -",
                            "logs of all pods; also works with docker compose logs and journalctl"},
                           {"docker logs rabbit-1 | rmqha failover diagnose - --format json", "for scripts"}});
-    command.set_action(Effect::reads, diagnose, options);
+    command.set_action({needs::k_hosts, Effect::reads, Scope::nodes}, diagnose, options);
 }
 
 } // namespace rmqha::cmd

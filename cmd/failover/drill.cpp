@@ -356,7 +356,8 @@ void add_failover_drill(Command failover)
           "--on "
           "rabbit-2",
           "break and repair the node with your own commands"}});
-    sub.set_action(Effect::plans, drill, options);
+    sub.set_action({needs::k_hosts | needs::k_amqp | Need::publishing | Need::streaming, Effect::changes, Scope::nodes},
+                   drill, options);
 }
 
 } // namespace rmqha::cmd

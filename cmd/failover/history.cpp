@@ -129,7 +129,7 @@ void add_failover_history(Command failover)
     sub.set_examples({{"rmqha failover history --since 24h", "the last 24 hours"},
                       {"rmqha failover history --about rabbit@rabbit2 --format ndjson --limit 0",
                        "all events of a node, for scripts"}});
-    sub.set_action(Effect::reads, history, options);
+    sub.set_action({Need::json, Effect::reads, Scope::local}, history, options);
 }
 
 } // namespace rmqha::cmd

@@ -238,7 +238,10 @@ void add_failover_recover(Command failover)
          {"rmqha failover recover rabbit2 --yes", "do not ask, even before data is lost"},
          {"rmqha failover recover --cluster", "after a power failure"},
          {"rmqha failover recover --lost rabbit2 rabbit3 --dry-run", "two hosts are gone: what would be lost"}});
-    sub.set_action(Effect::plans, recover_nodes, options);
+    sub.unused_if({"--force-boot", "--no-rebalance"},
+                  both(with({sub.option("--lost")}), without({sub.option("--cluster")})),
+                  "with --lost it needs --cluster");
+    sub.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, recover_nodes, options);
 }
 
 } // namespace rmqha::cmd

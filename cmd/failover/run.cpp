@@ -82,7 +82,14 @@ void add_failover_run(Command failover)
         {{"rmqha failover run --dry-run", "show what it would do, until stopped"},
          {"rmqha failover run --haproxy /run/haproxy/admin.sock", "move traffic away from failed nodes"},
          {"rmqha failover run --interval 1s --down-after 2 --on-down ./page-me", "run a command for each failure"}});
-    sub.set_action(Effect::plans, run, options);
+    sub.unused_if({"--haproxy-backend", "--haproxy-weights"}, without({sub.option("--haproxy")}), "add --haproxy");
+    sub.option("--hook-timeout")
+        .unused_if(without({sub.option("--on-down"), sub.option("--on-up")}),
+                   "it limits --on-down and --on-up; for --exec, use --exec-timeout");
+    sub.option("--catch-up")
+        .unused_if(both(with({sub.option("--no-wait-for-replicas")}), with({sub.option("--no-rebalance")})),
+                   "nothing is left to wait for");
+    sub.set_action({needs::k_service | Need::json, Effect::changes, Scope::nodes}, run, options);
 }
 
 } // namespace rmqha::cmd

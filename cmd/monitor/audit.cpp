@@ -216,7 +216,7 @@ void add_monitor_audit(Command monitor)
          {"rmqha monitor audit --skip AUDIT-NODES-EVEN --skip AUDIT-LENGTH-LIMIT", "skip two rules"},
          {"rabbitmqctl environment --formatter json | rmqha monitor audit --environment -",
           "include settings that only rabbitmqctl reports"}});
-    command.set_action(Effect::plans, run, options);
+    command.set_action({needs::k_hosts, Effect::writes_files, Scope::cluster}, run, options);
 }
 
 } // namespace rmqha::cmd

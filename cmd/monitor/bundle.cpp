@@ -151,8 +151,8 @@ void add_monitor_bundle(Command monitor)
                      "take this much from the end of each node's log, up to 100MB; 0 takes no logs (default 10MB)");
     command.set_examples({{"rmqha monitor bundle", "for a colleague or for support; exits 3 if some parts are missing"},
                           {"rmqha monitor bundle incident.tar.gz --log-size 50MB", "with more of each log"}});
-    set_all_vhosts(command, "the bundle covers all vhosts");
-    command.set_action(Effect::plans, write_bundle, options);
+    command.add_check([](Context& context) { warn_of_unused_vhost(context, "the bundle covers all vhosts"); });
+    command.set_action({needs::k_hosts, Effect::writes_files, Scope::cluster}, write_bundle, options);
 }
 
 } // namespace rmqha::cmd

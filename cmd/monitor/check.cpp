@@ -404,7 +404,8 @@ void add_monitor_check(Command monitor)
           "write metrics for Prometheus, from cron"},
          {"rmqha monitor check --state-file ~/.rmqha.json --for 3 --changes-only",
           "from cron: report a problem after three runs, and again when it is resolved"}});
-    command.set_action(Effect::plans, [options](Context& context) { return check(context, *options); });
+    command.set_action({needs::k_hosts, Effect::writes_files, Scope::cluster},
+                       [options](Context& context) { return check(context, *options); });
     command.set_failed(
         [options](output::Console& console, Error const& error) { return failed(console, error, *options); });
 }

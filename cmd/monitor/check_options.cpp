@@ -114,6 +114,9 @@ void add_check_options(Command command, CheckOptions& options)
         .add_duration(
             "--mirror-sync-delay-max", options.mirror_sync_delay_max,
             "longest time a mirror may be unsynchronised before it is critical; needs --state-file (default 300s)");
+    command.option("--stuck-after")
+        .unused_if(without({command.option("--state-file"), command.option("--observe")}),
+                   "a single run cannot measure a time; add --state-file or --observe");
 }
 
 void check(CheckOptions const& options)

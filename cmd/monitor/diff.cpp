@@ -124,7 +124,7 @@ void add_monitor_diff(Command monitor)
          {"rmqha monitor diff drill.ndjson --from first --to last",
           "differences between the start and the end of a drill"},
          {"rmqha monitor diff before.json after.json --format json", "compare two saved reports of monitor status"}});
-    command.set_action(Effect::reads, diff, options);
+    command.set_action({needs::k_probing, Effect::reads, Scope::cluster}, diff, options);
 }
 
 } // namespace rmqha::cmd

@@ -125,7 +125,9 @@ void add_monitor_record(Command monitor)
                           {"rmqha monitor record --count 1 --output prod.ndjson", "record one snapshot, from cron"},
                           {"rmqha monitor record --interval 1s --duration 10m --output drill.ndjson",
                            "record ten minutes in detail; compare with rmqha monitor diff"}});
-    command.set_action(Effect::plans, record, options);
+    command.unused_if({"--interval", "--duration"}, with_value(command.option("--count"), {"1"}),
+                      "--count 1 takes a single snapshot");
+    command.set_action({needs::k_probing, Effect::writes_files, Scope::cluster}, record, options);
 }
 
 } // namespace rmqha::cmd

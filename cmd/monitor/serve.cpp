@@ -244,7 +244,8 @@ void add_monitor_serve(Command monitor)
                           {"rmqha monitor serve --listen 0.0.0.0:15693 --tls-cert cert.pem \\\n"
                            "    --tls-key key.pem --bearer-token-file token",
                            "for a Prometheus on another machine"}});
-    command.set_action(Effect::plans, serve_cluster, options);
+    command.set_action({needs::k_service | Need::deadline, Effect::writes_files, Scope::cluster}, serve_cluster,
+                       options);
 }
 
 } // namespace rmqha::cmd

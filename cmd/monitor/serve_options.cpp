@@ -39,6 +39,9 @@ void add_serve_options(Command command, ServeOptions& options)
     add_rule_options(command, options.rules);
     add_alert_options(command, options.alerts);
     add_alert_per_queue(command, options.alerts);
+    add_status_rules(command);
+    command.option("--top-queues")
+        .unused_if(with({command.option("--no-queues")}), "it is about queues; omit --no-queues");
 }
 
 void check(ServeOptions const& options)

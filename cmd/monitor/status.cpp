@@ -146,7 +146,13 @@ void add_monitor_status(Command monitor)
          {"rmqha monitor status --explain", "show how the score is calculated"},
          {"rmqha monitor status --format json | jq .score_value", "for scripts"},
          {"rmqha monitor status --replicas 3", "also report durable queues with fewer than 3 replicas"}});
-    command.set_action(Effect::reads, status, options);
+    command.option("--stuck-after")
+        .unused_if(without({command.option("--observe")}),
+                   "a single look cannot measure a time; add --observe with at least that duration");
+    command.option("--explain")
+        .unused_if(with_value(command.option("--format"), {"json", "ndjson", "prometheus"}), "it is for the table");
+    add_status_rules(command);
+    command.set_action({needs::k_hosts, Effect::reads, Scope::cluster}, status, options);
 }
 
 } // namespace rmqha::cmd

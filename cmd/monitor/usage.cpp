@@ -55,7 +55,7 @@ void add_monitor_usage(Command monitor)
                        "show the largest N of each list (default 5)");
     command.set_examples({{"rmqha monitor usage", "why is memory high?"},
                           {"rmqha monitor usage --format json | jq '.nodes[].memory_causes[0]'", "for scripts"}});
-    command.set_action(Effect::reads, show_usage, options);
+    command.set_action({needs::k_cluster, Effect::reads, Scope::nodes}, show_usage, options);
 }
 
 } // namespace rmqha::cmd

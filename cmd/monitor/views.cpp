@@ -34,7 +34,7 @@ void add_monitor_views(Command monitor)
 {
     auto const command = monitor.add_command("views", "Compare which nodes each node considers to be running");
     command.set_examples({{"rmqha monitor views", "exits 0 if all agree, 1 if not, 3 if some did not answer"}});
-    command.set_action(Effect::reads, views);
+    command.set_action({needs::k_probing, Effect::reads, Scope::cluster}, views);
 }
 
 } // namespace rmqha::cmd

@@ -182,7 +182,7 @@ void add_file_options(Command sub, PolicyFileOptions& options)
                  "delete policies that are missing from the file, in the vhosts that it covers");
     sub.add_flag("--allow-unknown", options.consent.allow_unknown,
                  "accept keys that rmqha does not know, such as those of plugins");
-    add_only_vhost(sub, options.vhosts, "use only what the file says of this vhost");
+    add_vhost_limit(sub, options.vhosts, "use only what the file says of this vhost");
     add_accept(sub, options.consent.accepted);
 }
 
@@ -194,7 +194,7 @@ void add_policy_apply(Command policy)
     auto const planning = policy.add_command("plan", "Show what a file would change, and which queues");
     add_file_options(planning, options->file);
     planning.set_examples({{"rmqha policy plan policies.toml", "exits 1 if there is something to change"}});
-    planning.set_action(Effect::reads, plan, options);
+    planning.set_action({needs::k_api_and_amqp, Effect::reads, Scope::vhosts}, plan, options);
 
     auto const applying = policy.add_command("apply", "Apply policies from a file");
     add_file_options(applying, options->file);
@@ -204,7 +204,7 @@ void add_policy_apply(Command policy)
     applying.set_examples(
         {{"rmqha policy apply policies.toml --wait", "change only what differs"},
          {"rmqha policy apply policies.toml --prune --yes", "make the vhosts match the file exactly"}});
-    applying.set_action(Effect::plans, apply, options);
+    applying.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhosts}, apply, options);
 }
 
 } // namespace rmqha::cmd

@@ -1,6 +1,5 @@
 #include "cmd/policy/comparison.hpp"
 
-#include "cmd/cli/unused_input.hpp"
 #include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
 
@@ -103,11 +102,10 @@ bool wants_unknown_keys(std::string const& text, policy::ReadOptions options)
 policy::DesiredState read_policy_file(Context& context, PolicyFileOptions const& options)
 {
     auto const text = config::read_document(options.file, "Create one with `rmqha policy export`.");
-    auto const given = context.configuration().cluster_flags();
     auto const& vhost = context.settings().vhost;
     policy::ReadOptions const reading{.path = config::document_name(options.file),
                                       .default_vhost = vhost,
-                                      .vhost_given = vhost != "/" || std::ranges::contains(given, "--vhost"),
+                                      .vhost_given = vhost != "/" || context.settings().vhost_given,
                                       .allow_unknown = options.consent.allow_unknown};
     try {
         return policy::parse_desired(text, reading);
@@ -139,13 +137,6 @@ PolicyComparison compare_policies(Context& context, session::Management& api, Po
     };
     made.actual = policies_of(api, std::move(policies), made.desired.vhosts);
     auto changes = allowed_changes(context, api, options, made);
-    std::set<std::string> vhosts;
-    for (auto const& change : changes) {
-        vhosts.insert(policy::subject(change).vhost);
-    }
-    if (options.vhosts.empty()) {
-        warn_of_other_vhosts(context, vhosts);
-    }
     if (!changes.empty()) {
         auto const rules = policy::get_rules(api);
         policy::refuse_untaken(changes, rules);

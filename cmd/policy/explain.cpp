@@ -107,12 +107,12 @@ void add_policy_explain(Command policy)
     explaining.add_text("queue", options->queue, "QUEUE", "name of the queue").required();
     explaining.set_examples(
         {{"rmqha policy explain orders", "every key with its source, and why each policy applies or not"}});
-    explaining.set_action(Effect::reads, explain, options);
+    explaining.set_action({needs::k_api, Effect::reads, Scope::vhost}, explain, options);
 
     auto const linting = policy.add_command("lint", "Find likely mistakes in policies");
     add_all_vhosts(linting, options->all_vhosts, options->vhosts, "check");
     linting.set_examples({{"rmqha policy lint --all-vhosts", "exits 1 if there are findings"}});
-    linting.set_action(Effect::reads, lint, options);
+    linting.set_action({needs::k_api, Effect::reads, Scope::vhosts}, lint, options);
 }
 
 } // namespace rmqha::cmd

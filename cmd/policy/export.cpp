@@ -60,7 +60,7 @@ void add_policy_export(Command policy)
     add_all_vhosts(exporting, options->all_vhosts, options->vhosts, "export");
     exporting.set_examples({{"rmqha policy export --all-vhosts > policies.toml", "keep policies under version control"},
                             {"rmqha policy export --format json", "definitions that RabbitMQ can import"}});
-    exporting.set_action(Effect::reads, write_out, options);
+    exporting.set_action({needs::k_api, Effect::reads, Scope::vhosts}, write_out, options);
 }
 
 } // namespace rmqha::cmd

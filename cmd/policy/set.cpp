@@ -310,7 +310,7 @@ void add_delete(Command policy)
     add_accept(sub, options->consent.accepted);
     sub.set_examples({{"rmqha policy delete old --dry-run", "show which queues would change, and how"},
                       {"rmqha policy delete old --yes", "do not ask, for scripts"}});
-    sub.set_action(Effect::plans, remove, options);
+    sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, remove, options);
 }
 
 } // namespace
@@ -359,7 +359,7 @@ void add_policy_set(Command policy)
          {"rmqha policy set limit --add message-ttl=1h --drop overflow", "change two keys, and keep the rest"},
          {"rmqha policy set cap '' max-length-bytes=1000000000 --operator",
           "limit all queues of the vhost to 1 GB, whatever their policies say"}});
-    sub.set_action(Effect::plans, set, options);
+    sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, set, options);
     add_delete(policy);
 }
 

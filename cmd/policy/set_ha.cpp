@@ -107,7 +107,7 @@ void add_policy_set_ha(Command policy)
     sub.set_examples({{"rmqha policy set-ha ha '^ha\\.' --mode exactly --params 2 --sync-mode automatic",
                        "keep two replicas of each queue whose name begins with ha."},
                       {"rmqha policy set-ha ha '' --mode all --dry-run", "show which queues would be mirrored"}});
-    sub.set_action(Effect::plans, set_ha, options);
+    sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, set_ha, options);
 }
 
 } // namespace rmqha::cmd

@@ -117,13 +117,13 @@ void add_policy_show(Command policy)
     listing.set_examples(
         {{"rmqha policy list", "the policies of vhost / (see --vhost)"},
          {"rmqha policy list --all-vhosts --format ndjson", "all policies, one JSON object per line"}});
-    listing.set_action(Effect::reads, list, options);
+    listing.set_action({needs::k_api, Effect::reads, Scope::vhosts}, list, options);
 
     auto const showing = policy.add_command("show", "Show a policy in full");
     showing.add_text("name", options->name, "NAME", "name of the policy").required();
     showing.add_flag("--operator", options->operators, "show the operator policy, not the policy of the same name");
     showing.set_examples({{"rmqha policy show ha", "pattern, priority and every key of policy ha"}});
-    showing.set_action(Effect::reads, show, options);
+    showing.set_action({needs::k_api, Effect::reads, Scope::vhost}, show, options);
 }
 
 } // namespace rmqha::cmd

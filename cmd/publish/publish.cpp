@@ -271,7 +271,21 @@ void add_publish(Command root)
           "publish a large file; run the same command again after a failure"},
          {"rmqha publish -e events -r 'user.{country}' --lines < users.ndjson",
           "take the routing key from each line's JSON"}});
-    sub.set_action(Effect::plans, publish, options);
+    sub.unused_if(
+        {"--rate", "--window"},
+        without({sub.option("--lines"), sub.option("--null"), sub.option("--ndjson"), sub.option("--repeat")}),
+        "the input is a single message; for many, add --lines or --repeat");
+    std::vector<Option> replacements;
+    for (auto const* const name : {"--exchange", "--routing-key", "--header", "--content-type", "--content-encoding",
+                                   "--transient", "--priority", "--correlation-id", "--reply-to", "--expiration",
+                                   "--message-id", "--timestamp", "--type", "--user-id", "--app-id"}) {
+        replacements.push_back(sub.option(name));
+    }
+    sub.option("--override")
+        .unused_if(without(replacements),
+                   "nothing is given to replace the envelopes' values; add --exchange or --routing-key")
+        .safeguard();
+    sub.set_action({needs::k_load | Need::publishing, Effect::changes, Scope::vhost}, publish, options);
 }
 
 } // namespace rmqha::cmd

@@ -144,7 +144,7 @@ void add_queue_dump(Command queue)
     add_accept(sub, options->accepted);
     sub.set_examples({{"rmqha queue dump dead -o dead.dump", "save all messages, and leave them in the queue"},
                       {"rmqha queue dump events -o week.dump --where 'age<7d'", "only those of the last week"}});
-    sub.set_action(Effect::plans, dump_queue, options);
+    sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, dump_queue, options);
 }
 
 } // namespace rmqha::cmd

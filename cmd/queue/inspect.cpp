@@ -102,18 +102,20 @@ void add_queue_inspect(Command queue)
         queue.add_command("inspect", "Sum up the messages of a queue by origin, reason and age, and leave them there");
     sub.add_text("queue", options->scan.queue, "QUEUE",
                  "queue or stream to read; with --file, all its queues by default");
-    sub.add_text("--file", options->file, "FILE", "read this dump file instead of a queue; needs no broker");
+    auto const file =
+        sub.add_text("--file", options->file, "FILE", "read this dump file instead of a queue; needs no broker")
+            .only_reads();
     add_where(sub, options->where);
     sub.add_text("--by", options->by, "FIELD",
                  "also count by this field, such as header.x-exception-message or type; repeat for more");
     sub.add_number("--samples", options->samples, {.low = 0, .high = 1000}, "messages to show (default 3)");
     sub.add_number("-c,--count", options->scan.count, {.low = 1}, "stop after N messages");
-    add_accept(sub, options->accepted);
+    add_accept(sub, options->accepted).unused_if(with({file}), "reading a file has no objections");
     sub.set_examples({{"rmqha queue inspect dead", "where did they die, why, and when?"},
                       {"rmqha queue inspect dead --where origin=orders --by header.tenant", "whose orders failed?"},
                       {"rmqha queue inspect --file dead.dump", "the same for saved messages"},
                       {"rmqha queue inspect jobs -c 1", "show only the first message"}});
-    sub.set_action(Effect::plans, inspect, options);
+    sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, inspect, options);
 }
 
 } // namespace rmqha::cmd

@@ -289,7 +289,7 @@ void add_queue_list(Command queue)
          {"rmqha queue list --columns name,ready,unacked,publish-rate,ack-rate", "which consumers keep up?"},
          {"rmqha queue list '^orders$' --columns messages --no-headers", "one number, for a script"},
          {"rmqha queue list --sort messages --limit 10 --format csv", "the ten longest, for a spreadsheet"}});
-    sub.set_action(Effect::reads, list, options);
+    sub.set_action({needs::k_api | Need::heartbeat, Effect::reads, Scope::vhosts}, list, options);
 }
 
 } // namespace rmqha::cmd

@@ -73,6 +73,7 @@ void add_queue_load(Command queue)
             .excludes(resume);
     auto const check =
         sub.add_flag("--check", arguments->check, "only check the file and list its queues; needs no broker")
+            .only_reads()
             .excludes(to)
             .excludes(from)
             .excludes(verify)
@@ -87,7 +88,8 @@ void add_queue_load(Command queue)
     sub.set_examples({{"rmqha queue load dead.dump", "back into the queue that was dumped"},
                       {"rmqha queue load dead.dump scratch --verify", "into another queue, and check the result"},
                       {"rmqha queue load dead.dump --check", "is the file intact?"}});
-    sub.set_action(Effect::plans, load_file, arguments);
+    sub.unused_if({"--rate", "--window", "--replace-key"}, with({check}), "--check loads nothing");
+    sub.set_action({needs::k_transfer, Effect::changes, Scope::vhost}, load_file, arguments);
 }
 
 } // namespace rmqha::cmd

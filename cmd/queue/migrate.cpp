@@ -216,16 +216,19 @@ void add_queue_migrate(Command queue)
         queue.add_command("migrate", "Replace classic and mirrored queues by quorum queues without losing messages");
     add_queue_choice(sub, options->choice, "all classic queues of the vhost");
     auto& way = options->way;
-    auto const plan = sub.add_flag("--plan", options->plan, "show what each queue needs, and change nothing");
+    auto const plan =
+        sub.add_flag("--plan", options->plan, "show what each queue needs, and change nothing").only_reads();
     auto const in_place =
         sub.add_flag("--in-place", way.in_place, "replace each queue under its name; its consumers must be stopped");
     auto const all_vhosts = add_all_vhosts(sub, options->all_vhosts, options->vhosts, "with --plan: include");
     sub.add_text("--to-vhost", way.target.vhost, "VHOST",
                  "declare the quorum queues in this vhost, and move the messages there")
+        .changes_vhost()
         .excludes(in_place)
         .excludes(all_vhosts);
     sub.add_text("--to-context", way.target.context, "CONTEXT",
                  "declare the quorum queues in this cluster, and move the messages there")
+        .changes_context()
         .excludes(in_place);
     auto const prepare = sub.add_flag("--prepare", way.prepare,
                                       "with --to-vhost or --to-context: declare everything, and move no messages yet")
@@ -256,7 +259,14 @@ void add_queue_migrate(Command queue)
                       {"rmqha queue migrate --all --to-context new --prepare",
                        "declare the queues in the cluster new; then switch the clients"},
                       {"rmqha queue migrate --all --to-context new", "move the messages; run it again for the rest"}});
-    sub.set_action(Effect::plans, migrate, options);
+    sub.option("--to-version").unused_if(without({plan}), "it is for --plan").safeguard();
+    sub.option("--delivery-limit")
+        .unused_if(with({sub.option("--rollback")}), "a rollback makes classic queues, which have no such limit");
+    sub.option("--relaxed")
+        .unused_if(both(with({sub.option("--rollback")}), with({in_place})),
+                   "it is for the migration, not for its rollback");
+    sub.set_spares_own_context(both(with({prepare}), with({sub.option("--to-context")})));
+    sub.set_action({needs::k_transfer, Effect::changes, Scope::vhost}, migrate, options);
 }
 
 } // namespace rmqha::cmd

@@ -135,7 +135,7 @@ void add_retry(Command queue)
     retry.set_examples({{"rmqha queue retry dead", "send all dead letters back"},
                         {"rmqha queue retry dead --where origin=orders -c 1", "try one that died in orders"},
                         {"rmqha queue retry dead --where 'age<2h' --rate 50", "those of the last two hours, slowly"}});
-    retry.set_action(Effect::plans, run, options);
+    retry.set_action({needs::k_transfer, Effect::changes, Scope::vhost}, run, options);
 }
 
 void add_options(Command sub, MoveOptions& options)
@@ -145,9 +145,11 @@ void add_options(Command sub, MoveOptions& options)
     auto const to = sub.add_text("to", order.to, "TO",
                                  "queue to send them to, which must exist; with --to-vhost or --to-context the same "
                                  "name by default");
-    auto const vhost = sub.add_text("--to-vhost", options.target.vhost, "VHOST", "vhost of the target queue");
+    auto const vhost =
+        sub.add_text("--to-vhost", options.target.vhost, "VHOST", "vhost of the target queue").changes_vhost();
     auto const context =
-        sub.add_text("--to-context", options.target.context, "CONTEXT", "context of the target queue's cluster");
+        sub.add_text("--to-context", options.target.context, "CONTEXT", "context of the target queue's cluster")
+            .changes_context();
     auto const verify = sub.add_flag(
         "--verify", order.verify, "read the target queue afterwards, and check that it holds every message unchanged");
     auto const replace_key = add_replace_key(sub, options.replaces_keys);
@@ -187,7 +189,10 @@ void add_queue_move(Command queue)
          {"rmqha queue move dead --to-origin", "send dead letters back to where they came from"},
          {"rmqha queue move orders --to-context new --rate 500", "to the queue of the same name in another cluster"},
          {"rmqha queue move orders parked -c 100", "move only the first 100 messages"}});
-    move.set_action(Effect::plans, run, moving);
+    move.option("--idle-timeout")
+        .unused_if(both(with({move.option("--to-origin")}), without({move.option("--count")})),
+                   "--to-origin takes only the messages that are there at the start; for more, run it again");
+    move.set_action({needs::k_transfer, Effect::changes, Scope::vhost}, run, moving);
 
     auto const copying = std::make_shared<MoveOptions>();
     copying->order.copy = true;
@@ -195,7 +200,7 @@ void add_queue_move(Command queue)
     add_options(copy, *copying);
     copy.set_examples({{"rmqha queue copy orders orders-test -c 1000", "copy the first 1000 messages"},
                        {"rmqha queue copy events jobs", "copy a stream into a queue"}});
-    copy.set_action(Effect::plans, run, copying);
+    copy.set_action({needs::k_transfer, Effect::changes, Scope::vhost}, run, copying);
 
     add_retry(queue);
 }

@@ -1,6 +1,5 @@
 #include "queues/rebalance.hpp"
 
-#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/runner.hpp"
@@ -185,8 +184,7 @@ void add_queue_rebalance(Command queue)
     sub.add_flag("--ignore-zones", options->ignore_zones, "do not spread the leaders over the zones of the nodes");
     sub.set_examples({{"rmqha queue rebalance --dry-run", "show the leaders of each node and how many would move"},
                       {"rmqha queue rebalance --yes", "after a node has come back"}});
-    refuse_only_vhost(sub, "the leaders in all vhosts are moved");
-    sub.set_action(Effect::plans, rebalance, options);
+    sub.set_action({needs::k_api | Need::heartbeat | Need::hosts, Effect::changes, Scope::cluster}, rebalance, options);
 }
 
 } // namespace rmqha::cmd

@@ -241,7 +241,7 @@ void add_queue_remove(Command queue)
         {{"rmqha queue delete old --if-empty --if-unused", "delete a queue only if it is empty and unused"},
          {"rmqha queue delete --pattern '^tmp' --only-empty --only-unused --yes", "a nightly clean-up"},
          {"rmqha queue delete --pattern '^test\\.' --dry-run", "show which queues would be deleted"}});
-    sub.set_action(Effect::plans, remove, deleting);
+    sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, remove, deleting);
 
     auto const purging = std::make_shared<RemoveOptions>();
     purging->purge = true;
@@ -255,7 +255,10 @@ void add_queue_remove(Command queue)
                         {"rmqha queue purge jobs --save jobs.dump", "keep them in a file for `queue load`"},
                         {"rmqha queue purge dead --where 'age>7d'", "drop only the old ones"},
                         {"rmqha queue purge --pattern '^test\\.' --yes", "do not ask, for scripts"}});
-    purge.set_action(Effect::plans, remove, purging);
+    purge.option("--accept")
+        .unused_if(without({purge.option("--save"), purge.option("--where")}),
+                   "a plain purge has no objections; to skip its question, use --yes");
+    purge.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, remove, purging);
 }
 
 } // namespace rmqha::cmd

@@ -184,7 +184,7 @@ void add_queue_repair(Command queue)
     sub.add_flag("--ignore-zones", options->ignore_zones, "do not spread the members over the zones of the nodes");
     sub.set_examples({{"rmqha queue repair orders --dry-run", "show which members are missing"},
                       {"rmqha queue repair --all --target 3 --yes", "after replacing a node"}});
-    sub.set_action(Effect::plans, repair, options);
+    sub.set_action({needs::k_api | Need::heartbeat | Need::hosts, Effect::changes, Scope::vhost}, repair, options);
 }
 
 } // namespace rmqha::cmd

@@ -357,7 +357,15 @@ void add_queue_status(Command queue)
          {"rmqha queue status orders --wait empty --deadline 10m", "before a deploy: wait until it is drained"},
          {"rmqha queue status --pattern . --wait healthy --deadline 5m",
           "after a node restart: wait until all queues of the vhost are healthy again"}});
-    sub.set_action(Effect::reads, status, options);
+    sub.unused_if({"--stuck-after", "--message-age-max"}, with({sub.option("--wait")}),
+                  "--wait does not check message flow");
+    sub.option("--min-consumers")
+        .unused_if(std::not_fn(with_value(sub.option("--wait"), {"consumers"})), "add --wait consumers")
+        .safeguard();
+    sub.option("--stuck-after")
+        .unused_if(without({sub.option("--observe")}),
+                   "a single look cannot measure a time; add --observe with at least that duration");
+    sub.set_action({needs::k_api_and_amqp, Effect::reads, Scope::vhost}, status, options);
 }
 
 } // namespace rmqha::cmd

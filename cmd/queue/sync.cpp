@@ -188,7 +188,7 @@ void add_queue_sync(Command queue)
     sub.add_flag("--cancel", options->cancel, "cancel running synchronisations instead");
     sub.set_examples({{"rmqha queue sync orders", "show progress until it is complete"},
                       {"rmqha queue sync --all --dry-run", "show which queues would be synchronised"}});
-    sub.set_action(Effect::plans, sync, options);
+    sub.set_action({needs::k_api | Need::heartbeat, Effect::changes, Scope::vhost}, sync, options);
 }
 
 } // namespace rmqha::cmd

@@ -48,7 +48,10 @@ void add_queue_why(Command queue)
         {{"rmqha queue why orders", "exits 0 if messages flow or none come, 1 if they stop, 3 if that is not known"},
          {"rmqha queue why orders --observe 30s --stuck-after 30s",
           "for jobs of a few seconds: is a consumer stuck?"}});
-    sub.set_action(Effect::reads, explain_queue, options);
+    sub.option("--stuck-after")
+        .unused_if(without({sub.option("--observe")}),
+                   "a single look cannot measure a time; add --observe with at least that duration");
+    sub.set_action({needs::k_api_and_amqp | Need::hosts, Effect::reads, Scope::vhost}, explain_queue, options);
 }
 
 } // namespace rmqha::cmd

@@ -1,4 +1,3 @@
-#include "cmd/cli/only_vhosts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/unused_input.hpp"
 #include "cmd/setup/applying.hpp"
@@ -166,7 +165,7 @@ void add_setup_backup(Command setup)
     saving.add_number("--keep", options->keep, {.low = 1, .high = 1'000'000},
                       "delete all but the newest N backups of this cluster (default: keep all)");
     saving.set_examples({{"rmqha setup backup --dir /var/backups/rabbitmq --keep 30", "prints the new file's name"}});
-    saving.set_action(Effect::plans, backup, options);
+    saving.set_action({needs::k_api, Effect::writes_files, Scope::cluster}, backup, options);
 
     auto const restoring = std::make_shared<RestoreOptions>();
     auto const restored =
@@ -178,8 +177,7 @@ void add_setup_backup(Command setup)
     restored.set_examples(
         {{"rmqha setup restore backup.json --dry-run", "what would be created, and what a newer version changes"},
          {"rmqha setup restore backup.json --quorum", "move to RabbitMQ 4 with replicated queues"}});
-    refuse_only_vhost(restored, "all vhosts of the backup are restored");
-    restored.set_action(Effect::plans, restore, restoring);
+    restored.set_action({needs::k_api_and_amqp, Effect::changes, Scope::cluster}, restore, restoring);
 }
 
 } // namespace rmqha::cmd

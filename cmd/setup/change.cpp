@@ -1,6 +1,6 @@
 #include "cmd/cli/help.hpp"
 #include "cmd/cli/options.hpp"
-#include "cmd/cli/unused_input.hpp"
+#include "cmd/cli/scope.hpp"
 #include "cmd/setup/applying.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
@@ -35,6 +35,7 @@ struct ObjectOptions {
     setup::PlanOptions planning;
     Accepted accepted;
     bool if_exists = false;
+    bool all_vhosts = false;
 
     setup::Selector selector(Context& context) const
     {
@@ -51,6 +52,27 @@ void require_rights(setup::Selector const& selector, setup::ClusterState const& 
                        fmt::format("changing a {}", selector.kind.word), kind);
     if (!setup::form_of(kind).vhost.empty()) {
         setup::require_visible({selector.vhost.value()}, state.setup);
+    }
+}
+
+/// A given vhost does not keep a user or a global parameter from being set: these have no vhost, and are named.
+void require_within_scope(Context& context, ObjectOptions const& options, setup::Selector const& selector,
+                          setup::Action action)
+{
+    auto const& settings = context.settings();
+    auto const kind = selector.kind.kind;
+    auto const vhost = kind == setup::Kind::vhost           ? options.name
+                       : setup::form_of(kind).vhost.empty() ? ""
+                                                            : settings.vhost;
+    require_within_fence(context, vhost);
+    if (settings.vhost_given && vhost != settings.vhost && !options.all_vhosts &&
+        (action == setup::Action::remove || !vhost.empty())) {
+        throw base::Error(base::ExitCode::usage,
+                          fmt::format(R"(vhost "{}" is given, but this changes {})", settings.vhost,
+                                      vhost.empty() ? "the whole cluster" : fmt::format(R"(vhost "{}")", vhost)),
+                          kind == setup::Kind::user ? "To delete the user, add --all-vhosts. To take away only its "
+                                                      "access to this vhost, use `rmqha setup delete permission`."
+                                                    : "If that is what you mean, add --all-vhosts.");
     }
 }
 
@@ -107,6 +129,7 @@ base::ExitCode set_object(Context& context, ObjectOptions const& options)
 {
     auto const selector = options.selector(context);
     setup::assigned(selector, {});
+    require_within_scope(context, options, selector, setup::Action::change);
     session::Management api(context, setup::k_setup_time);
     auto run = begin_run(context, api, options.planning, setup::scope_of(selector));
     require_rights(selector, run.actual);
@@ -137,6 +160,7 @@ base::ExitCode delete_limits(Context& context, ObjectOptions options)
         word += word.contains('=') ? "" : "=";
     }
     auto selector = options.selector(context);
+    require_within_scope(context, options, selector, setup::Action::change);
     session::Management api(context, setup::k_setup_time);
     auto run = begin_run(context, api, {}, setup::scope_of(selector));
     require_rights(selector, run.actual);
@@ -163,9 +187,7 @@ base::ExitCode delete_object(Context& context, ObjectOptions const& options)
         return delete_limits(context, options);
     }
     auto const selector = options.selector(context);
-    if (auto const& form = setup::form_of(selector.kind.kind); form.vhost.empty()) {
-        warn_of_unused_vhost(context, fmt::format("the {} is deleted from the whole cluster", form.word));
-    }
+    require_within_scope(context, options, selector, setup::Action::remove);
     session::Management api(context, setup::k_setup_time);
     // A vhost takes its queues along, and the links of others may lead there.
     auto run = begin_run(context, api, {},
@@ -240,6 +262,7 @@ std::shared_ptr<ObjectOptions> add_object_arguments(Command command, std::string
     command.add_text("kind", options->kind, "KIND", k_kinds_help).required();
     command.add_text("name", options->name, "NAME", k_object_name_help).required();
     command.add_text("fields", options->assignments, "KEY=VALUE", fields_help);
+    command.add_flag("--all-vhosts", options->all_vhosts, "do not keep to the vhost that is given");
     add_accept(command, options->accepted);
     return options;
 }
@@ -263,7 +286,10 @@ void add_setup_change(Command setup)
          {"rmqha setup set shovel out src-uri=amqp:// src-queue=out dest-uri=@uri.txt",
           "@FILE: for a URI with a password"}});
     setting.add_help_for("kind", keys_help);
-    setting.set_action(Effect::plans, set_object, to_set);
+    setting.option("--replace")
+        .unused_if(std::not_fn(with_value(setting.option("kind"), {"queue", "queues", "exchange", "exchanges"})),
+                   "it is for queues and exchanges; to remove a field, give KEY=\"\"");
+    setting.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhosts}, set_object, to_set);
 
     auto const deleting = setup.add_command("delete", "Delete one object; says who is affected, and asks first");
     auto const to_delete =
@@ -271,14 +297,14 @@ void add_setup_change(Command setup)
     deleting.add_if_exists("object", &to_delete->if_exists);
     deleting.set_examples({{"rmqha setup delete user intern", "also closes its connections"},
                            {"rmqha setup delete binding events destination=mail", "unbind a queue"}});
-    deleting.set_action(Effect::plans, delete_object, to_delete);
+    deleting.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhosts}, delete_object, to_delete);
 
     auto const restarting = setup.add_command("restart", "Restart a shovel, or the federation links to an upstream");
     auto const to_restart = std::make_shared<ObjectOptions>();
     restarting.add_choice("kind", to_restart->kind, {"shovel", "upstream"}, "what to restart").required();
     restarting.add_text("name", to_restart->name, "NAME", "name of the shovel or upstream").required();
     restarting.set_examples({{"rmqha setup restart shovel out", "exits 0 once it is running again"}});
-    restarting.set_action(Effect::plans, restart_object, to_restart);
+    restarting.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, restart_object, to_restart);
 }
 
 } // namespace rmqha::cmd

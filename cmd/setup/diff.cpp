@@ -1,6 +1,7 @@
 #include "setup/diff.hpp"
 
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/page/setup.hpp"
 #include "cmd/page/setup_answer.hpp"
 #include "cmd/setup/commands.hpp"
@@ -100,10 +101,15 @@ void add_setup_diff(Command setup)
     diffing.add_text("after", options->after, "B", "file or context; a value that differs is shown as \"in A -> in B\"")
         .required();
     add_variable_options(diffing, options->source);
-    add_setup_vhosts(diffing, options->vhosts, "compared");
+    add_only_vhost(diffing, options->vhosts, "only this vhost, without users and global parameters");
+    diffing.add_check([options](Context& context) {
+        if (options->vhosts.empty()) {
+            warn_of_unused_vhost(context, "all vhosts and users are compared; for one vhost, use --only-vhost");
+        }
+    });
     diffing.set_examples({{"rmqha setup diff staging production", "exits 1 if the two clusters differ"},
                           {"rmqha setup diff yesterday.toml production", "what has changed since"}});
-    diffing.set_action(Effect::reads, diff, options);
+    diffing.set_action({needs::k_by_name | Need::context | Need::vhost, Effect::reads, Scope::vhosts}, diff, options);
 }
 
 } // namespace rmqha::cmd

@@ -1,6 +1,5 @@
 #include "setup/export.hpp"
 
-#include "cmd/cli/needs.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/unused_input.hpp"
 #include "cmd/setup/commands.hpp"
@@ -116,9 +115,10 @@ base::ExitCode write_out(Context& context, ExportOptions const& options)
         warn_if_typed(context, "--vhost", "--only-vhost names the vhosts");
     }
     auto const ending = std::filesystem::path(options.file).extension().string();
-    if (options.graph.empty() && is_among(ending, ".dot|.gv|.mmd|.mermaid|.svg|.png|.pdf")) {
+    if (options.graph.empty() &&
+        std::set<std::string>{".dot", ".gv", ".mmd", ".mermaid", ".svg", ".png", ".pdf"}.contains(ending)) {
         context.console.warn(options.file + " gets the definitions; for a drawing, add --graph dot or --graph mermaid");
-    } else if (is_among(ending, ".svg|.png|.pdf")) {
+    } else if (std::set<std::string>{".svg", ".png", ".pdf"}.contains(ending)) {
         context.console.warn(options.file + " gets text; Graphviz or Mermaid makes the picture from that");
     }
     if (!options.file.empty()) {
@@ -149,8 +149,7 @@ void add_setup_export(Command setup)
         setup.add_command("export", "Write the cluster's definitions in the format that apply reads, or draw a vhost");
     exporting.add_text("file", options->file, "FILE",
                        "file to write or replace: TOML (*.toml) or definitions (default: standard output)");
-    add_setup_vhosts(exporting, options->vhosts, "exported",
-                     [&graph = options->graph](Context&) { return graph.empty(); });
+    add_vhost_limit(exporting, options->vhosts, "only this vhost, without users and global parameters");
     exporting.add_flag("--no-passwords", options->no_passwords,
                        "leave out the users' password hashes; passwords in shovels and upstreams are never exported");
     exporting.add_choice("--graph", options->graph, {"dot", "mermaid"},
@@ -160,7 +159,11 @@ void add_setup_export(Command setup)
          {"rmqha setup export team.toml --only-vhost team", "a file that reaches no other vhost"},
          {"rmqha setup export --graph dot --vhost shop | dot -Tsvg > shop.svg", "draw a vhost"},
          {"rmqha setup export --format json", "definitions that RabbitMQ can import"}});
-    exporting.set_action(Effect::plans, write_out, options);
+    exporting.option("--no-passwords").unused_if(with({exporting.option("--graph")}), "a graph has no passwords");
+    exporting.option("--format")
+        .unused_if(both(with({exporting.option("--graph")}), without({exporting.option("file")})),
+                   "--graph chooses the format");
+    exporting.set_action({needs::k_api, Effect::writes_files, Scope::vhosts}, write_out, options);
 }
 
 } // namespace rmqha::cmd

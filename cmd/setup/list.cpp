@@ -271,12 +271,14 @@ void add_setup_list(Command setup)
         return !context.is_typed("--vhost") &&
                (settings.vhost == "/" || std::ranges::count(settings.only_vhosts, settings.vhost) > 0);
     });
+    listing.option("--vhost").unused_if(with({listing.option("--only-vhost")}),
+                                        "--only-vhost names the vhosts; omit one of them");
     add_list_options(listing, options->style, {});
     listing.set_examples({{"rmqha setup list users", "with their tags and limits"},
                           {"rmqha setup list permissions shop", "those of one user, in all vhosts"},
                           {"rmqha setup list bindings destination=mail", "what a queue is bound to"},
                           {"rmqha setup list shovels", "with their state; passwords are hidden"}});
-    listing.set_action(Effect::reads, list_objects, options);
+    listing.set_action({needs::k_api, Effect::reads, Scope::vhosts}, list_objects, options);
 }
 
 } // namespace rmqha::cmd

@@ -1,9 +1,10 @@
 #include "cmd/cli/options.hpp"
-#include "cmd/cli/unused_input.hpp"
+#include "cmd/cli/scope.hpp"
 #include "cmd/setup/applying.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
 
+#include "base/shell.hpp"
 #include "setup/relocation.hpp"
 #include "setup/selector.hpp"
 
@@ -61,11 +62,33 @@ void warn_of_doubts(Context& context, SetupRun const& run)
     }
 }
 
+/// Under a given vhost, users and global parameters stay in `desired`: its objects may need them.
+void limit_to_vhosts(Context& context, OnlyVhosts const& vhosts, setup::Desired& desired)
+{
+    std::set<std::string> named(desired.policies.vhosts.begin(), desired.policies.vhosts.end());
+    std::vector<setup::Object> shared;
+    for (auto const& one : desired.objects) {
+        if (one.id.vhost.empty() && vhosts.is_given_vhost) {
+            shared.push_back(one);
+        } else {
+            named.insert(one.id.vhost);
+        }
+    }
+    if (!named.empty()) {
+        report_left_out(context, vhosts, named);
+    }
+    setup::keep_vhosts(desired, vhosts.as_set());
+    desired.objects.append_range(shared);
+    std::ranges::sort(desired.objects, {}, &setup::Object::id);
+}
+
 SetupRun prepare(Context& context, session::Management& api, setup::Setup const& files, PlanRequest const& request)
 {
     if (request.planning.prune_cluster && !request.vhosts.empty()) {
-        throw base::Error(ExitCode::usage, "--prune-cluster: reaches beyond the vhosts of --only-vhost or only_vhost",
-                          "Use --prune.");
+        require_within_fence(context, "");
+        throw base::Error(ExitCode::usage,
+                          fmt::format(R"(--prune-cluster: reaches beyond vhost "{}")", request.vhosts.names.front()),
+                          request.vhosts.is_given_vhost ? "Use --prune, or add --all-vhosts." : "Use --prune.");
     }
     if (auto const& target = request.source.to_vhost; target && !request.vhosts.has(*target)) {
         throw base::Error(
@@ -77,37 +100,20 @@ SetupRun prepare(Context& context, session::Management& api, setup::Setup const&
     run.notes = files.commands;
     auto desired = setup::desired_of(context, files, run.actual, setup::Listing::partial);
     if (!request.vhosts.empty()) {
-        std::set<std::string> named(desired.policies.vhosts.begin(), desired.policies.vhosts.end());
-        std::ranges::transform(desired.objects, std::inserter(named, named.end()),
-                               [](auto const& one) { return one.id.vhost; });
-        report_left_out(context, request.vhosts, named);
-        setup::keep_vhosts(desired, request.vhosts.as_set());
+        limit_to_vhosts(context, request.vhosts, desired);
     }
     add_creator_permissions(desired, run);
     run.compared = setup::compare_with_cluster(context, api, std::move(desired), run.actual, run.options);
     warn_of_doubts(context, run);
-    auto const& vhost = context.settings().vhost;
-    if (request.source.to_vhost) {
-        if (*request.source.to_vhost != vhost) {
-            warn_if_typed(context, "--vhost", "--to-vhost names the vhost");
-        }
-        return run;
-    }
-    if (auto const named = setup::named_vhosts(files); named.size() == 1 && !named.contains(vhost)) {
-        warn_if_typed(context, "--vhost",
-                      fmt::format(R"(the files name their own vhost, "{}"; to apply them to another, use --to-vhost)",
-                                  *named.begin()));
-        return run;
-    }
-    std::set<std::string> vhosts;
     for (auto const& change : run.compared.plan.changes) {
-        vhosts.insert(subject(change).vhost);
-    }
-    for (auto const& change : run.compared.policies.changes) {
-        vhosts.insert(policy::subject(change).vhost);
-    }
-    if (request.vhosts.empty()) {
-        warn_of_other_vhosts(context, vhosts);
+        if (auto const& id = subject(change); !request.vhosts.has(id.vhost) && request.vhosts.is_given_vhost) {
+            throw base::Error(
+                ExitCode::usage,
+                fmt::format(R"(vhost "{}" is given, but the files also change {})", context.settings().vhost,
+                            title_of(id)),
+                fmt::format("To apply all of them, add --all-vhosts. For that vhost alone, add --only-vhost {}.",
+                            base::shell_word(context.settings().vhost)));
+        }
     }
     return run;
 }
@@ -135,11 +141,12 @@ void add_plan_options(Command command, PlanRequest& request)
                   "TOML or JSON, including definitions exported by RabbitMQ; - for standard input")
         .required();
     add_variable_options(command, request.source);
-    command
-        .add_text("--to-vhost", request.source.to_vhost, "VHOST",
-                  "apply the definitions of one vhost to this other one, such as to clone it")
-        .refuse_empty();
-    add_only_vhost(command, request.vhosts, "use only what the files say of this vhost");
+    auto const to_vhost = command
+                              .add_text("--to-vhost", request.source.to_vhost, "VHOST",
+                                        "apply the definitions of one vhost to this other one, such as to clone it")
+                              .changes_vhost()
+                              .refuse_empty();
+    add_vhost_limit(command, request.vhosts, "use only what the files say of this vhost", without({to_vhost}));
     command.add_flag("--prune", request.planning.prune,
                      "delete objects missing from the files (only in their vhosts, and of the kinds they define)");
     command.add_flag("--prune-cluster", request.planning.prune_cluster,
@@ -147,6 +154,10 @@ void add_plan_options(Command command, PlanRequest& request)
     command.add_flag("--replace", request.planning.replace,
                      "delete queues and exchanges that cannot be changed, and declare them again");
     add_accept(command, request.accepted);
+    command.option("--prune")
+        .unused_if(with({command.option("--prune-cluster")}),
+                   "--prune-cluster deletes more, in all vhosts; omit that to prune only the files' vhosts")
+        .safeguard();
 }
 
 } // namespace
@@ -158,7 +169,7 @@ void add_setup_plan(Command setup)
     add_plan_options(planning, *request);
     planning.set_examples({{"rmqha setup plan shop.toml", "exits 1 if there is something to change"},
                            {"rmqha setup plan shop.toml production.toml --set size=3", "two files, and a variable"}});
-    planning.set_action(Effect::reads, plan, request);
+    planning.set_action({needs::k_api_and_amqp, Effect::reads, Scope::vhosts}, plan, request);
 
     auto const applying = setup.add_command("apply", "Apply definition files to the cluster");
     add_plan_options(applying, *request);
@@ -167,7 +178,7 @@ void add_setup_plan(Command setup)
          {"rmqha setup apply shop.toml --prune --dry-run", "also show what would be deleted"},
          {"rmqha setup export --only-vhost shop | rmqha setup apply - --to-vhost test", "clone a vhost"},
          {"rmqha setup apply definitions.json", "import definitions, and report what does not fit"}});
-    applying.set_action(Effect::plans, apply, request);
+    applying.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhosts}, apply, request);
 }
 
 } // namespace rmqha::cmd

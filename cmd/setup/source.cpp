@@ -129,22 +129,9 @@ void add_variable_options(Command command, SetupSource& source)
                      "accept policy keys that rmqha does not know, such as those of plugins");
 }
 
-void add_setup_vhosts(Command command, OnlyVhosts& vhosts, std::string const& verb,
-                      std::function<bool(Context&)> const& spans_vhosts)
-{
-    add_only_vhost(command, vhosts, "only this vhost, without users and global parameters", spans_vhosts);
-    command.add_check([&vhosts, verb, spans_vhosts](Context& context) {
-        if (vhosts.empty() && (!spans_vhosts || spans_vhosts(context))) {
-            warn_of_unused_vhost(context,
-                                 fmt::format("all vhosts and users are {}; for one vhost, use --only-vhost", verb));
-        }
-    });
-}
-
 bool is_vhost_given(Context& context)
 {
-    return context.settings().vhost != "/" ||
-           std::ranges::count(context.configuration().cluster_flags(), "--vhost") > 0;
+    return context.settings().vhost != "/" || context.settings().vhost_given;
 }
 
 setup::Setup read_setup(Context& context, SetupSource const& source, std::set<std::string>& unused)

@@ -23,11 +23,6 @@ struct SetupSource {
 /// --set, --set-file and --allow-unknown.
 void add_variable_options(Command command, SetupSource& source);
 
-/// --only-vhost, and the warning that --vhost is not that. `verb`: "exported". For `spans_vhosts`, see
-/// add_only_vhost().
-void add_setup_vhosts(Command command, OnlyVhosts& vhosts, std::string const& verb,
-                      std::function<bool(Context&)> const& spans_vhosts = {});
-
 /// Replaces each password_file, password_command and password_variable by the password that it gives.
 void find_passwords(Context& context, setup::Setup& state);
 

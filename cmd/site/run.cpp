@@ -56,7 +56,7 @@ void add_site_run(Command site)
     command.set_examples(
         {{"rmqha site run --active east --standby west", "trim only what the brokers show to be finished"},
          {"rmqha site run --active east --standby west --max-hold 2m", "no consumer takes longer than two minutes"}});
-    command.set_action(Effect::changes, run_site, options);
+    command.set_action({needs::k_sites | Need::publishing, Effect::changes_at_once, Scope::sites}, run_site, options);
 }
 
 } // namespace rmqha::cmd

@@ -147,7 +147,8 @@ void add_setup_options(Command command, SiteSetupOptions& options)
                      "cover the vhosts that match this regular expression (default: as before, or all)");
     command.add_text("--queues", options.setup.queues, "PATTERN",
                      "copy the messages of the queues that match (default: as before, or all)");
-    command.add_text("--pattern", options.setup.queues, "PATTERN", "the same as --queues");
+    command.add_text("--pattern", options.setup.queues, "PATTERN", "the same as --queues")
+        .excludes(command.option("--queues"));
     command.add_text("--extra-bcc", options.setup.extra_bcc, "PATTERN",
                      "copy all messages of the queues that match, also from the default exchange, with an internal "
                      "option of RabbitMQ; needs a node's host at each site (default: as before, or none)");
@@ -168,7 +169,7 @@ void add_site_setup(Command site)
     add_setup_options(plan, *planned);
     plan.set_examples(
         {{"rmqha site plan --active east --standby west", "exits 0 if there is nothing to change, else 1"}});
-    plan.set_action(Effect::reads, set_up_sites, planned);
+    plan.set_action({needs::k_sites | Need::hosts, Effect::reads, Scope::sites}, set_up_sites, planned);
 
     auto options = std::make_shared<SiteSetupOptions>();
     auto const setup = site.add_command("setup", "Copy definitions to the standby, and link the sites");
@@ -177,7 +178,7 @@ void add_site_setup(Command site)
         {{"rmqha site setup --active east --standby west", "the first time, and after each change of definitions"},
          {"rmqha site setup --active east --standby west --vhosts '^shop$'", "only one vhost"},
          {"rmqha site setup --active east --standby west --extra-bcc '^celery$'", "cover an unchanged Celery"}});
-    setup.set_action(Effect::plans, set_up_sites, options);
+    setup.set_action({needs::k_sites | Need::hosts, Effect::changes, Scope::sites}, set_up_sites, options);
 }
 
 void add_site_remove(Command site)
@@ -187,7 +188,7 @@ void add_site_remove(Command site)
     add_pair(command, *names);
     command.set_examples({{"rmqha site remove --active east --standby west", "east goes on without a standby"}});
     command.add_if_exists("pair");
-    command.set_action(Effect::plans, remove_pair, names);
+    command.set_action({needs::k_sites | Need::hosts, Effect::changes, Scope::sites}, remove_pair, names);
 }
 
 } // namespace rmqha::cmd

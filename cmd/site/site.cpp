@@ -10,8 +10,8 @@ namespace rmqha::cmd {
 
 void add_pair(Command command, site::PairNames& names)
 {
-    command.add_text("--active", names.active, "CONTEXT", "site that serves the clients");
-    command.add_text("--standby", names.standby, "CONTEXT", "site that keeps the copies");
+    command.add_text("--active", names.active, "CONTEXT", "site that serves the clients").changes_context();
+    command.add_text("--standby", names.standby, "CONTEXT", "site that keeps the copies").changes_context();
 }
 
 site::PairNames const& checked(Context& context, site::PairNames const& names)

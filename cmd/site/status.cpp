@@ -114,7 +114,8 @@ void add_site_status(Command site)
                "do not warn about this gap in coverage; repeatable");
     command.set_examples({{"rmqha site status --active east --standby west", "probe every link, and compare the sites"},
                           {"rmqha site status --active east --standby west --format nagios", "as a Nagios plugin"}});
-    command.set_action(Effect::plans, [options](Context& context) { return show_site_status(context, *options); });
+    command.set_action({needs::k_sites, Effect::writes_files, Scope::sites},
+                       [options](Context& context) { return show_site_status(context, *options); });
     command.set_failed([options](output::Console& console, base::Error const& error) {
         return show_failure(console, error, *options);
     });

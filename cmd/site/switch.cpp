@@ -198,7 +198,10 @@ void add_site_switch(Command site)
                           {"rmqha site switch --active west --standby east --hook ./move-dns", "and back"},
                           {"rmqha site switch --active east --standby west --disaster --dry-run",
                            "east is gone: what would a switch cost?"}});
-    command.set_action(Effect::plans, switch_sites, options);
+    command.option("--hook-timeout")
+        .unused_if(without({command.option("--hook"), command.option("--fence-hook")}),
+                   "it limits the hooks; for the switch, use --deadline");
+    command.set_action({needs::k_sites | Need::publishing, Effect::changes, Scope::sites}, switch_sites, options);
 
     auto rejoining = std::make_shared<SiteSwitchOptions>();
     auto const rejoin = site.add_command("rejoin", "Make a site that is back after a disaster the standby");
@@ -206,7 +209,7 @@ void add_site_switch(Command site)
     add_accept(rejoin, rejoining->accepted, {"max-length", "max-length-bytes"}, k_accept_help);
     rejoin.set_examples(
         {{"rmqha site rejoin --active west --standby east", "fence east, and deliver its late messages at west"}});
-    rejoin.set_action(Effect::plans, rejoin_site, rejoining);
+    rejoin.set_action({needs::k_sites | Need::publishing, Effect::changes, Scope::sites}, rejoin_site, rejoining);
 }
 
 } // namespace rmqha::cmd

@@ -211,7 +211,8 @@ void add_monitor_watch(Command monitor)
     add_rule_options(command, options->rules);
     command.set_examples({{"rmqha monitor watch", "press q to quit, ? for all keys"},
                           {"rmqha monitor watch --interval 10s --no-queues", "reduce the load on a busy cluster"}});
-    command.set_action(Effect::reads, watch, options);
+    add_status_rules(command);
+    command.set_action({needs::k_service | Need::deadline, Effect::reads, Scope::cluster}, watch, options);
 }
 
 } // namespace rmqha::cmd

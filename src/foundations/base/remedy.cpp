@@ -48,8 +48,11 @@ std::string missing_options(std::string_view line, Reach const& reach)
     if (has(" --context ") || has(" --context=") || has(" --node ")) {
         return "";
     }
-    bool const needs_vhost = !reach.vhost.empty() && !has(" --vhost ") && !line.starts_with("rmqha cluster") &&
-                             !line.starts_with("rmqha failover") && !line.starts_with("rmqha monitor");
+    static constexpr std::array<std::string_view, 6> k_beyond_vhosts{"rmqha cluster",       "rmqha failover",
+                                                                     "rmqha monitor",       "rmqha queue rebalance",
+                                                                     "rmqha setup restore", "rmqha setup delete user"};
+    bool const needs_vhost = !reach.vhost.empty() && !has(" --vhost ") &&
+                             std::ranges::none_of(k_beyond_vhosts, [&](auto one) { return line.starts_with(one); });
     return (reach.context.empty() ? "" : " --context " + shell_word(reach.context)) +
            (reach.nodes.empty() ? "" : " " + reach.nodes) + (needs_vhost ? " --vhost " + shell_word(reach.vhost) : "");
 }
