@@ -53,8 +53,9 @@ void add_bench_agent(Command bench)
         bench.add_command("agent", "Wait for a \"bench run --agents\" on another host and take a share of its load");
     sub.add_text("--group", options->group, "NAME", "accept only runs for this group (default \"default\")");
     sub.add_flag("--once", options->once, "stop after one run");
-    sub.set_examples({{"rmqha bench agent", "on each host that shares the load; runs until stopped"},
-                      {"rmqha bench run --agents 3 -x 12 -y 12 --queues 12", "then start the shared run on any host"}});
+    sub.set_examples(
+        {{"rmqha bench agent", "on each host that shares the load; runs until stopped"},
+         {"rmqha bench run --agents 3 -x 12 --consumers 12 --queues 12", "then start the shared run on any host"}});
     sub.set_action({needs::k_service | Need::deadline | needs::k_amqp | Need::only_amqp | Need::streaming,
                     Effect::changes_at_once, Scope::vhost},
                    attend, options);

@@ -288,7 +288,7 @@ void add_bench_load(Command command, BenchLoadOptions& options)
     auto const load = command.under("Load");
     load.add_number("-x,--producers", options.producers, {.high = k_most_producers},
                     "connections that publish (default 1)");
-    load.add_number("-y,--consumers", options.consumers, {.high = 1'000'000}, "connections that consume (default 1)");
+    load.add_number("--consumers", options.consumers, {.high = 1'000'000}, "connections that consume (default 1)");
     load.add_text("-s,--size", options.size, "SIZE",
                   "message size in bytes: 100, 16,1KiB,64KiB in turn, or 100..4KiB at random (default 100)");
     auto const rate = load.add_text(

@@ -170,12 +170,12 @@ void add_bench_run(Command bench)
     verdict.add_text("--csv", options->csv, "FILE", "also write a line for each second to this file");
     verdict.add_text("--report", options->report, "FILE", "write a report with charts to this HTML file");
     sub.set_examples({{"rmqha bench run", "one producer and one consumer on a quorum queue, as fast as possible"},
-                      {"rmqha bench run -t classic --no-confirm --no-ack -x 4 -y 4 --queues 4",
+                      {"rmqha bench run -t classic --no-confirm --no-ack -x 4 --consumers 4 --queues 4",
                        "measure without confirms and acknowledgements"},
                       {"rmqha bench run --rate 5000 --duration 10m --assert 'p99<20ms' --assert lost==0",
                        "keep a steady load and set limits, for example during a rolling restart"},
                       {"rmqha bench run --rate 0..50000 --ramp 60s", "find the rate at which latency rises"},
-                      {"rmqha bench run --agents 3 -x 12 -y 12 --queues 12",
+                      {"rmqha bench run --agents 3 -x 12 --consumers 12 --queues 12",
                        "share the load among three hosts that each run: rmqha bench agent"},
                       {"rmqha bench run --format json > before.json; rmqha bench run --baseline before.json",
                        "compare before and after a change"}});

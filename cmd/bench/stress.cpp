@@ -181,9 +181,10 @@ void add_bench_stress(Command bench)
                      "exit with 1 unless this is true: p99<20ms, lost==0, publish_gap<30s; repeat for more");
     verdict.add_percent("--growth-max", options->growth_max,
                         "exit with 1 if the memory of this client or a node grows by more than this");
-    sub.set_examples({{"rmqha bench stress -x 4 -y 4 --rate 2000 -d 8h --growth-max 50%", "check for leaks overnight"},
-                      {"rmqha bench stress --fault kill,pause,partition -d 1h --assert lost==0",
-                       "break a node every minute, and check that no message is lost"}});
+    sub.set_examples(
+        {{"rmqha bench stress -x 4 --consumers 4 --rate 2000 -d 8h --growth-max 50%", "check for leaks overnight"},
+         {"rmqha bench stress --fault kill,pause,partition -d 1h --assert lost==0",
+          "break a node every minute, and check that no message is lost"}});
     sub.set_action({needs::k_load | Need::hosts, Effect::changes_at_once, Scope::vhost}, stress, options);
 }
 

@@ -31,8 +31,7 @@ public:
 
     /// A required argument also refuses an empty value, unless its help says what "" means.
     Option required() const;
-    /// For a value that, taken as not given, would let the command do more than was asked. Any other option warns of
-    /// an empty value, unless its help says what "" means.
+    /// Also in a configuration file. On the command line every option does, unless its help says what "" means.
     Option refuse_empty() const;
     /// Never both; told of one, it holds for the other.
     Option excludes(Option other) const;

@@ -2,15 +2,14 @@
 
 #include "cmd/cli/broker_wait.hpp"
 #include "cmd/cli/command.hpp"
+#include "cmd/cli/doubtful_input.hpp"
 #include "cmd/cli/help.hpp"
-#include "cmd/cli/misspelt_variables.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/scope.hpp"
 #include "cmd/cli/shared.hpp"
 #include "cmd/cli/stray_word.hpp"
 #include "cmd/cli/tree.hpp"
 #include "cmd/cli/typed_hints.hpp"
-#include "cmd/cli/unused_input.hpp"
 #include "cmd/cli/unused_options.hpp"
 
 #include "base/error.hpp"
@@ -143,19 +142,6 @@ base::Error with_way_to_nodes(base::Error const& error, Context& context)
             "context set NAME node=HOST"};
 }
 
-/// In the bench commands -y is --consumers, as in PerfTest. Typed for --yes, it has no value or takes the next option.
-base::Error with_hint_for_yes(base::Error const& error, CLI::App& root, std::span<char*> words)
-{
-    auto const chain = chosen_commands(root);
-    auto const yes = std::ranges::find(words, std::string_view("-y"));
-    if (error.code() != ExitCode::usage || chain.empty() || chain.front()->get_name() != "bench" ||
-        chain.back()->get_option_no_throw("--consumers") == nullptr || yes == words.end() ||
-        (std::next(yes) != words.end() && !std::string_view(*std::next(yes)).starts_with('-'))) {
-        return error;
-    }
-    return {error.code(), error.what(), "Here -y is short for --consumers. To skip the confirmation, use --yes."};
-}
-
 /// Reports the error, on stderr unless the command has a way of its own. Returns the exit status.
 ExitStatus explain(output::Console& console, base::Error const& error, Failed const& own_way,
                    Context* context = nullptr)
@@ -260,37 +246,28 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
             return print(*text, alone ? ExitCode::usage : ExitCode::ok);
         }
         auto configuration = make_configuration(root, options);
-        auto const empty_values = unexplained_empty_values(root);
-        auto const overwritten = overwritten_options(root);
+        refuse_doubtful_options(root);
         if (!root.got_subcommand(k_completion_helper)) { // completion should not depend on a file without mistakes
             fill_in(root, configuration);
         }
         console.emplace(options.console, environment.streams, &environment.stop);
-        if (!root.got_subcommand(k_completion_helper)) {
-            for (auto const& warning : misspelt_variables(root, environ)) {
-                console->warn(warning);
-            }
-        }
         session::ReleaseWatch watch(environment.network, *console);
         auto command = chosen(root, behaviours);
         bool const changes = command.traits.effect != Effect::reads;
         Environment const watched{environment.stop, environment.clock, changes ? watch : environment.network,
                                   environment.streams, environment.confirm};
         auto const context = make_context(watched, *console, options, configuration);
-        warn_of_empty_values(*context, empty_values);
+        if (!root.got_subcommand(k_completion_helper)) {
+            refuse_doubtful_variables(root, command.traits, *context, environ);
+        }
         options.has_dry_run = command.traits.effect != Effect::changes_at_once;
         check_dry_run(root, options);
         check_format(root, command, options);
-        for (auto const& option : overwritten) {
-            console->warn(option + " was given more than once, and only the last value counts");
-        }
         check_unused_options(root, behaviours, *context);
         if (changes) {
             command.checks.emplace(command.checks.begin(),
                                    [&](Context& given) { enforce_scope(root, command, given); });
-            command.checks.emplace_back([&](Context& given) {
-                check_stray_words(given, {*chosen_commands(root).back(), behaviours});
-            });
+            refuse_stray_words({*chosen_commands(root).back(), behaviours});
         }
         command.checks.emplace_back([&](Context& given) {
             await_broker(given, {.needs = command.traits.needs,
@@ -300,8 +277,7 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
         return act(*console, *context, command);
     } catch (...) {
         output::Console plain(options.console, environment.streams);
-        return explain(plain, with_hint_for_yes(failure(), root, {argv, static_cast<std::size_t>(argc)}),
-                       chosen(root, behaviours).failed);
+        return explain(plain, failure(), chosen(root, behaviours).failed);
     }
 }
 

@@ -15,6 +15,12 @@
 namespace rmqha::cmd {
 namespace {
 
+bool is_pair(std::string const& text)
+{
+    auto const end = text.find_first_of("= {\"<");
+    return end > 0 && end != std::string::npos && text[end] == '=';
+}
+
 bool looks_like_value(StrayWord const& stray)
 {
     if (stray.option == "--where") {
@@ -22,25 +28,22 @@ bool looks_like_value(StrayWord const& stray)
         return word == "and" || word == "or" || transfer::is_condition(stray.word) ||
                (stray.splits_arguments && stray.argument == "QUEUE");
     }
-    return stray.option == "--accept" &&
-           (std::ranges::count(topology::k_accept_keys, stray.word) > 0 || policy::find_key(stray.word) != nullptr);
-}
-
-std::string text_of(StrayWord const& stray)
-{
-    return fmt::format(R"({} takes one value, so "{}" counts as {})", stray.option, stray.word, stray.argument);
-}
-
-std::string advice_on(StrayWord const& stray)
-{
-    return fmt::format("For another value, repeat {0}. If it is {1}, put it before {0}", stray.option, stray.argument);
+    if (stray.option == "--accept") {
+        return std::ranges::count(topology::k_accept_keys, stray.word) > 0 || policy::find_key(stray.word) != nullptr;
+    }
+    if (stray.option == "--add" || stray.option == "--drop") {
+        return false; // policy set knows whether the pattern would change
+    }
+    return is_pair(stray.value) ? is_pair(stray.word) : stray.splits_arguments;
 }
 
 } // namespace
 
 void StrayWord::refuse() const
 {
-    throw base::Error(base::ExitCode::usage, text_of(*this), advice_on(*this) + ".");
+    throw base::Error(base::ExitCode::usage,
+                      fmt::format(R"({} takes one value, so "{}" counts as {})", option, word, argument),
+                      fmt::format("For another value, repeat {0}. If it is {1}, put it before {0}.", option, argument));
 }
 
 std::vector<StrayWord> stray_words(Command command)
@@ -72,21 +75,11 @@ std::vector<StrayWord> stray_words(Command command)
     return found;
 }
 
-void check_stray_words(Context& context, Command command)
+void refuse_stray_words(Command command)
 {
     for (auto const& stray : stray_words(command)) {
-        auto const is_pair = [](std::string const& text) {
-            auto const end = text.find_first_of("= {\"<");
-            return end > 0 && end != std::string::npos && text[end] == '=';
-        };
         if (looks_like_value(stray)) {
             stray.refuse();
-        }
-        if (stray.option == "--add" || stray.option == "--drop") {
-            continue; // policy set knows whether the pattern would change
-        }
-        if (stray.splits_arguments || (is_pair(stray.value) && is_pair(stray.word))) {
-            context.console.warn(fmt::format("{}. {}", text_of(stray), advice_on(stray)));
         }
     }
 }

@@ -23,8 +23,7 @@ struct StrayWord {
 /// Of the parsed command.
 std::vector<StrayWord> stray_words(Command command);
 
-/// For a command that changes something: refuses a word that looks like one more value of --where or --accept, and
-/// warns of other doubtful ones.
-void check_stray_words(Context& context, Command command);
+/// For a command that changes something: throws Error(usage) for a word that looks like one more value of the option.
+void refuse_stray_words(Command command);
 
 } // namespace rmqha::cmd

@@ -215,33 +215,6 @@ bool explains_empty(CLI::Option const& option)
            option.get_type_name() == "TOOL";
 }
 
-std::vector<EmptyValue> unexplained_empty_values(CLI::App& root)
-{
-    auto apps = chosen_commands(root);
-    if (apps.empty() || apps.back()->get_group().empty()) {
-        return {}; // completion passes on words that are not typed yet
-    }
-    apps.insert(apps.begin(), &root);
-    std::vector<EmptyValue> found;
-    for (auto* const app : apps) {
-        for (auto const* const option : app->get_options()) {
-            auto const metavar = option->get_type_name();
-            bool const takes_pairs =
-                (metavar + option->get_description()).find("=VALUE") != std::string::npos || metavar == "CONDITION";
-            for (auto const& value : explains_empty(*option) ? CLI::results_t{} : option->results()) {
-                if (value.empty()) {
-                    found.push_back({typed_name(*option), app == &root && option->get_group() != "Context"});
-                } else if (takes_pairs && value.find_first_of("=~") == value.size() - 1 &&
-                           !value.ends_with("dead-letter-exchange=")) { // the default exchange
-                    found.push_back({(option->get_positional() ? "" : typed_name(*option) + " ") +
-                                     value.substr(0, value.find_last_not_of("!=~") + 1)});
-                }
-            }
-        }
-    }
-    return found;
-}
-
 std::vector<CLI::Option*> settable_options(CLI::App& app)
 {
     auto options = app.get_options([&app](CLI::Option const* option) {
@@ -308,19 +281,6 @@ std::set<std::string> typed_options(CLI::App& root)
     std::set<std::string> names;
     for (auto const* const option : set_options(root)) {
         names.insert(typed_name(*option));
-    }
-    return names;
-}
-
-std::vector<std::string> overwritten_options(CLI::App& root)
-{
-    std::vector<std::string> names;
-    for (auto const* const option : set_options(root)) {
-        auto const& values = option->results();
-        if (option->get_multi_option_policy() == CLI::MultiOptionPolicy::TakeLast &&
-            option->get_items_expected_max() > 0 && std::ranges::count(values, values.back()) < std::ssize(values)) {
-            names.push_back(typed_name(*option));
-        }
     }
     return names;
 }

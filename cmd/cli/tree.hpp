@@ -56,8 +56,6 @@ std::vector<std::string> given_values(CLI::Option const& option);
 void refuse_empty_value(CLI::Option& option);
 /// The long names of the options on the command line. Call it before fill_in().
 std::set<std::string> typed_options(CLI::App& root);
-/// Those of them that take one value, and were typed with several different ones. Call it before fill_in().
-std::vector<std::string> overwritten_options(CLI::App& root);
 
 /// Every command's options, for the configuration reader to know its keys by.
 config::Vocabulary vocabulary_of(CLI::App& root);
@@ -72,14 +70,6 @@ std::string as_typed(std::string word);
 /// Parses; a required option is not missed here yet, as environment and files may still give it. Throws what CLI11
 /// throws, and Error(usage) from options that read their value and for a command line without "--" before it.
 void parse(CLI::App& root, int argc, char const* const* argv);
-
-/// An option or argument that was typed with an empty value, or as KEY= without one.
-struct EmptyValue {
-    std::string name;        ///< "--to-vhost", "--set size"
-    bool is_setting = false; ///< one of config::options()
-};
-/// Those whose help gives that no meaning. Call it before fill_in().
-std::vector<EmptyValue> unexplained_empty_values(CLI::App& root);
 
 /// Gives the options that no flag gave, those of the chosen commands and of all commands, what environment and files
 /// say for them, unless that would exclude an option given. A command's own option that is called like one of all

@@ -1,7 +1,5 @@
 #include "cmd/cli/unused_input.hpp"
 
-#include "base/units.hpp"
-
 #include <fmt/format.h>
 
 namespace rmqha::cmd {
@@ -12,25 +10,6 @@ config::Settings const* valid_settings(Context& context)
         return &context.configuration().settings();
     } catch (base::Error const&) {
         return nullptr;
-    }
-}
-
-void warn_of_empty_values(Context& context, std::vector<EmptyValue> const& values)
-{
-    for (auto const& [name, is_setting] : values) {
-        auto const* const settings = valid_settings(context);
-        if (settings == nullptr && is_setting) {
-            continue;
-        }
-        std::string used;
-        if (settings != nullptr && (name == "--context" || name == "--to-context")) {
-            used = fmt::format(R"(, so {} "{}" is used)", settings->context.empty() ? "node" : "context",
-                               config::cluster_label(*settings));
-        } else if (settings != nullptr && name == "--to-vhost") {
-            used = fmt::format(R"(, so vhost "{}" is used, or that of --to-context)", settings->vhost);
-        }
-        context.console.warn(
-            fmt::format("{} is empty{}; if it comes from a variable, check that the variable is set", name, used));
     }
 }
 

@@ -1,9 +1,8 @@
 #pragma once
 
 #include "cmd/cli/options.hpp"
-#include "cmd/cli/tree.hpp"
 
-#include <set>
+#include <string>
 
 // Warnings of what was typed, and does not do what it seems to. Variables and contexts are shared by all commands, and
 // get none.
@@ -11,9 +10,6 @@ namespace rmqha::cmd {
 
 /// Null if they are refused, which the command will report.
 config::Settings const* valid_settings(Context& context);
-
-/// Each with the context or vhost that is used instead.
-void warn_of_empty_values(Context& context, std::vector<EmptyValue> const& values);
 
 /// If the option was typed: "--count has no effect: " and `reason`, which names the way to what was probably meant.
 void warn_if_typed(Context& context, std::string const& option, std::string const& reason);

@@ -148,12 +148,19 @@ std::unique_ptr<messaging::Source> with_options(Context& context, PublishInput c
     }
     return messaging::make_comparing_source(
         std::move(envelopes), std::move(given), [&context](std::string const& part) {
-            if (context.is_typed("--" + part)) {
-                context.console.warn(
-                    fmt::format("--{} has no effect on messages that have their own value in the input; "
-                                "to replace that, add --override",
-                                part));
+            // --override=false says that the options are only defaults.
+            if (!context.is_typed("--" + part) || context.is_typed("--override")) {
+                return;
             }
+            if (part == "exchange" || part == "routing-key") {
+                throw base::Error(base::ExitCode::usage,
+                                  fmt::format("--{}: a message in the input names another destination", part),
+                                  "To send all messages where the options say, add --override. To use the options only "
+                                  "for messages that name none, add --override=false.");
+            }
+            context.console.warn(fmt::format("--{} has no effect on messages that have their own value in the input; "
+                                             "to replace that, add --override",
+                                             part));
         });
 }
 

@@ -179,7 +179,7 @@ TEST_CASE("a run counts what the broker counts, on every type of queue", "[live]
         }
         CAPTURE(type);
         auto const result =
-            Run(cluster, {"-t", type, "-x", "3", "-y", "2", "--queues", "2", "--count", "3000"}).result();
+            Run(cluster, {"-t", type, "-x", "3", "--consumers", "2", "--queues", "2", "--count", "3000"}).result();
         check_nothing_unexplained(result);
         CHECK(result.at("totals").at("confirmed") == 3000);
         CHECK(result.at("account").at("left") == 0);
@@ -198,7 +198,7 @@ TEST_CASE("a run counts what the broker counts, on every type of queue", "[live]
 
     // Consumers that have fallen behind leave messages, about which the next run would ask.
     REQUIRE(test::run_rmqha({"--context", cluster.name(), "queue", "purge", queue.name(), "--yes"}).status == 0);
-    auto const left = Run(cluster, {"--queue", queue.name(), "-y", "0", "--count", "1000"}).result();
+    auto const left = Run(cluster, {"--queue", queue.name(), "--consumers", "0", "--count", "1000"}).result();
     CHECK(left.at("account").at("left") == 1000);
     check_nothing_unexplained(left);
 }
@@ -206,8 +206,8 @@ TEST_CASE("a run counts what the broker counts, on every type of queue", "[live]
 TEST_CASE("no load is put on a queue that is not there", "[live]")
 {
     test::LiveCluster const cluster;
-    auto const run = test::run_rmqha(
-        {"--context", cluster.name(), "bench", "run", "-y", "0", "--count", "10", "--queue", "rmqha-test-missing"});
+    auto const run = test::run_rmqha({"--context", cluster.name(), "bench", "run", "--consumers", "0", "--count", "10",
+                                      "--queue", "rmqha-test-missing"});
     CHECK(run.status == 65);
     CHECK_THAT(run.errors, Catch::Contains("queue \"rmqha-test-missing\": NOT_FOUND"));
 }
@@ -246,7 +246,7 @@ TEST_CASE("a node that stands still shows in the latency of a schedule, and not 
 TEST_CASE("a run through the death of a node ends with every message accounted for", "[cluster][main]")
 {
     test::LiveCluster cluster;
-    Run run(cluster, {"-x", "3", "-y", "3", "--rate", "300", "-d", "15s"});
+    Run run(cluster, {"-x", "3", "--consumers", "3", "--rate", "300", "-d", "15s"});
     run.await_seconds(2);
     cluster.kill(1);
     auto const result = run.result();
@@ -266,7 +266,8 @@ TEST_CASE("agents share a load as one, wait for the next, and are missed when th
 
     // One of them reads what both publish.
     auto const result =
-        Run(cluster, agents.shared({"-x", "4", "-y", "2", "--queue", queue.name(), "--count", "6000"})).result();
+        Run(cluster, agents.shared({"-x", "4", "--consumers", "2", "--queue", queue.name(), "--count", "6000"}))
+            .result();
     check_nothing_unexplained(result);
     check_broker_agrees(cluster, queue, result.at("overall"));
     CHECK(result.at("overall").at("consumed") == 6000);
@@ -276,14 +277,14 @@ TEST_CASE("agents share a load as one, wait for the next, and are missed when th
     CHECK(result.at("consume_latency").at("max_ms") < 600'000); // the clocks are a day apart
     CHECK(result.at("clock_error_ms") > 0);
 
-    Run stopped(cluster, agents.shared({"-x", "2", "-y", "2", "--queues", "2", "-d", "1h"}));
+    Run stopped(cluster, agents.shared({"-x", "2", "--consumers", "2", "--queues", "2", "-d", "1h"}));
     stopped.await_seconds(1);
     stopped.stop();
     auto const part = stopped.result(130);
     check_nothing_unexplained(part);
     CHECK(part.at("stopped_by") == "it was interrupted");
 
-    Run robbed(cluster, agents.shared({"-x", "2", "-y", "2", "--queues", "2", "-d", "1h"}));
+    Run robbed(cluster, agents.shared({"-x", "2", "--consumers", "2", "--queues", "2", "-d", "1h"}));
     robbed.await_seconds(1);
     agents.at(1).signal(SIGKILL);
     auto const rest = robbed.result(3);
@@ -333,7 +334,7 @@ TEST_CASE("agents go on with their load, and with each other, through the death 
         return;
     }
     Agents agents(cluster, 2);
-    Run run(cluster, agents.shared({"-x", "2", "-y", "2", "--queues", "2", "--rate", "200", "-d", "15s"}));
+    Run run(cluster, agents.shared({"-x", "2", "--consumers", "2", "--queues", "2", "--rate", "200", "-d", "15s"}));
     run.await_seconds(2);
     cluster.kill(1);
     auto const result = run.result();

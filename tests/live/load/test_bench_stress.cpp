@@ -15,11 +15,10 @@ TEST_CASE("a long load loses nothing while nodes are killed, and tells what was 
 {
     test::LiveCluster cluster;
     // The node is whole again before the end is accounted for, however long that takes.
-    auto const done = test::run_rmqha({"--context", cluster.name(), "bench",    "stress",  "-x",
-                                       "2",         "-y",           "2",        "--rate",  "200",
-                                       "-d",        "20s",          "--fault",  "kill",    "--fault-every",
-                                       "5s",        "--fault-hold", "2s",       "--drain", "4m",
-                                       "--assert",  "lost==0",      "--format", "json"});
+    auto const done = test::run_rmqha(
+        {"--context",    cluster.name(), "bench",   "stress", "-x",       "2",       "--consumers",   "2",
+         "--rate",       "200",          "-d",      "20s",    "--fault",  "kill",    "--fault-every", "5s",
+         "--fault-hold", "2s",           "--drain", "4m",     "--assert", "lost==0", "--format",      "json"});
     INFO(done.errors << done.output);
     REQUIRE(done.status == 0);
     auto const report = json::parse(done.output);

@@ -1,2 +1,0 @@
-64
-bench stress --fault kill -y
