@@ -2,27 +2,23 @@
 
 #include "transfer/misreading.hpp"
 
-#include <fmt/format.h>
-
 namespace rmqha::cmd {
-
-std::vector<transfer::Misreading> Where::misreadings() const
-{
-    return is_literal ? std::vector<transfer::Misreading>{} : misreadings_of(transfer::Selection(conditions));
-}
 
 Option add_where(Command command, Where& where)
 {
-    command.add_check([&where](Context& context) {
-        for (auto const& one : where.misreadings()) {
-            context.console.warn(fmt::format("--where {}: {}. Did you mean {}? If the value is right, add --literal",
-                                             one.condition, one.problem, one.meant_text()));
+    command.add_check([&where](Context& /*context*/) {
+        transfer::Selection const selection(where.conditions);
+        if (!where.is_literal) {
+            transfer::refuse_misreadings(selection);
         }
     });
     auto const option = command.add_text("--where", where.conditions, "CONDITION",
                                          "only messages that meet this condition, such as reason=expired, 'age>1h', "
                                          "header.tenant=acme or body~timeout; repeat for more");
-    command.add_flag("--literal", where.is_literal, "the values of --where really contain their quotes, \"and\" or *")
+    command
+        .add_flag("--literal", where.is_literal,
+                  "take --where as written: its values may be empty, or contain quotes, \"and\" or *, and no message "
+                  "needs to have its fields")
         .needs(option);
     return option;
 }

@@ -78,12 +78,10 @@ base::ExitCode run(Context& context, MoveOptions const& options)
     transfer::Move move(context, there, order);
     auto& console = context.console;
     auto const obstacles = move.obstacles();
-    transfer::MatchCounter counter(context,
-                                   {.command = fmt::format("queue {}", order.verb()),
-                                    .selection = order.selection,
-                                    .misreadings = order.copy ? Where{}.misreadings() : options.where.misreadings(),
-                                    .accepted = order.accepted,
-                                    .origin_header = order.origin_header});
+    transfer::MatchCounter counter(context, {.command = fmt::format("queue {}", order.verb()),
+                                             .selection = order.selection,
+                                             .accepted = order.accepted,
+                                             .origin_header = order.origin_header});
     if (context.dry_run() || !obstacles.empty()) {
         auto const matches =
             context.dry_run() && !order.selection.empty() ? std::optional(counter.preview(order.from)) : std::nullopt;
@@ -91,12 +89,10 @@ base::ExitCode run(Context& context, MoveOptions const& options)
             console.answer(preview_text(move, matches, {.format = context.format(), .layout = console.layout()}));
         }
         topology::refuse(obstacles);
-        counter.refuse_misreading();
         return base::ExitCode::ok;
     }
-    if (counter.needs_count()) {
-        counter.count(order.from);
-        counter.refuse_misreading();
+    if (!order.copy && !options.where.is_literal) {
+        counter.require_negated_fields({order.from});
     }
     warn_of_differences(console, move.report());
     try {

@@ -248,6 +248,9 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
     auto const& tally = report.tally;
     warn_of_alterations(console, report);
     note_without_age(console, report.without_age);
+    if (report.undecided > 0) {
+        console.warn_incomplete(transfer::undecided_text(report.undecided));
+    }
     if (tally.redelivered > 0 && tally.repeated == 0 && !report.copy && !report.retry && report.where.empty()) {
         console.note(fmt::format("{} had been delivered before: if that was to an interrupted move, the target may "
                                  "have duplicates",

@@ -22,6 +22,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <ranges>
 #include <span>
 #include <utility>
 
@@ -35,7 +36,7 @@ using queues::RemovalOutcome;
 
 constexpr base::milliseconds k_topology_time = std::chrono::seconds(10);
 
-/// For a dry run, for the question, and for the check of a value that looks like syntax.
+/// For a dry run, and for the question.
 std::map<std::string, transfer::MatchCount> count_matches(Context& context, transfer::MatchCounter& counter,
                                                           std::vector<Doomed> const& chosen)
 {
@@ -128,9 +129,9 @@ base::ExitCode remove_all(Context& context, std::vector<Doomed> const& chosen, R
 base::ExitCode remove(Context& context, RemoveOptions const& options)
 {
     check_queue_choice(options.choice);
+    queues::require_anchored(options.choice.pattern);
     transfer::MatchCounter matches(context, {.command = "queue purge",
                                              .selection = transfer::Selection(options.where.conditions),
-                                             .misreadings = options.where.misreadings(),
                                              .accepted = options.accepted.keys()});
     if (options.save) {
         dump::check_destination(*options.save);
@@ -183,15 +184,19 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
     std::ranges::copy(topology::unaccepted(unsaved, topology::Impact::unknown, options.accepted.keys()),
                       std::back_inserter(consequences.obstacles));
     bool const is_shown = context.dry_run() || !context.assumes_yes();
-    if (!options.where.conditions.empty() && consequences.obstacles.empty() && (is_shown || matches.needs_count())) {
+    if (!options.where.conditions.empty() && consequences.obstacles.empty() && is_shown) {
         consequences.matches = count_matches(context, matches, chosen);
     }
     if (context.dry_run()) {
-        auto const code = preview_removal(context, chosen, consequences, options);
-        matches.refuse_misreading();
-        return code;
+        return preview_removal(context, chosen, consequences, options);
     }
-    matches.refuse_misreading();
+    if (!options.where.is_literal && consequences.obstacles.empty()) {
+        std::vector<std::string> names;
+        for (auto const& one : chosen | std::views::filter(std::not_fn(&Doomed::is_down))) {
+            names.push_back(one.queue.name);
+        }
+        matches.require_negated_fields(names);
+    }
     for (auto& one : chosen) {
         if (auto const count = consequences.matches.find(one.queue.name);
             count != consequences.matches.end() && count->second.matching) {

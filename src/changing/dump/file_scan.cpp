@@ -1,6 +1,7 @@
 #include "dump/file_scan.hpp"
 
 #include "dumpfile/reader.hpp"
+#include "output/console.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -23,10 +24,14 @@ FileScan scan_file(session::Session& session, std::filesystem::path const& file,
         transfer::MessageView const message(delivery, now);
         auto const match = options.selection.match(message);
         tally.without_age += match == transfer::Match::unknown_age ? 1U : 0U;
+        tally.undecided += match == transfer::Match::undecided ? 1U : 0U;
         if (match == transfer::Match::yes) {
             visitor.take(message);
             ++tally.selected;
         }
+    }
+    if (tally.undecided > 0) {
+        session.console.warn_incomplete(transfer::undecided_text(tally.undecided));
     }
     std::set<std::string> names;
     for (auto const& section : contents.sections) {

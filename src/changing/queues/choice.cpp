@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/not_found.hpp"
+#include "base/shell.hpp"
 #include "base/spelling.hpp"
 #include "management/problem.hpp"
 #include "management/request.hpp"
@@ -11,6 +12,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace rmqha::queues {
 
@@ -21,6 +23,38 @@ void check_queue_choice(Choice const& choice)
                           "Name a queue, or give --pattern. See `rmqha queue list`.");
     }
     policy::Pattern const readable(choice.pattern);
+}
+
+void require_anchored(std::string const& pattern)
+{
+    bool is_anchored = pattern.empty(); // the alternative so far
+    int depth = 0;
+    for (std::size_t at = 0; at < pattern.size(); ++at) {
+        char const letter = pattern[at];
+        if (letter == '|' && depth == 0 && !std::exchange(is_anchored, false)) {
+            break;
+        }
+        if (letter == '\\') {
+            ++at;
+        } else if (letter == '[') {
+            at = std::min(pattern.find(']', at + 2), pattern.size());
+        }
+        depth += letter == '(' ? 1 : letter == ')' ? -1 : 0;
+        is_anchored = is_anchored || letter == '^' || letter == '$';
+    }
+    if (is_anchored) {
+        return;
+    }
+    auto core = pattern.substr(0, pattern.ends_with(".*") ? pattern.size() - 2 : pattern.find_last_not_of('*') + 1);
+    core = core.contains('|') ? "(" + core + ")" : core;
+    throw base::Error(
+        base::ExitCode::usage,
+        fmt::format("--pattern {}: without ^ or $, it matches anywhere in a name", base::shell_word(pattern)),
+        core.empty() || core == "."
+            ? "For all queues, write --pattern '^'."
+            : fmt::format(
+                  "It is a regular expression. For names that begin so, write {}; for names that contain it, {}.",
+                  base::shell_word("^" + core), base::shell_word("^.*" + core)));
 }
 
 Test meant_by(session::Session& session, Choice const& choice)

@@ -14,6 +14,9 @@ struct Choice {
 };
 /// Throws Error(usage) when none is named, and Error(data) for a pattern that cannot be: before anybody is asked.
 void check_queue_choice(Choice const& choice);
+/// For a pattern that selects queues for removal. Throws Error(usage) unless each of its alternatives has ^ or $:
+/// "test*" also matches "exchange-rates". Pure.
+void require_anchored(std::string const& pattern);
 /// Whether a queue is of the vhost in force and meant.
 Test meant_by(session::Session& session, Choice const& choice);
 /// The queue, if exactly one is named.

@@ -257,6 +257,9 @@ bool ExchangeTap::selects(amqp::Delivery const& delivery)
     if (match == Match::unknown_age && !std::exchange(m_told_of_age, true)) {
         m_session.console.warn("messages without a timestamp have no age, and are not shown");
     }
+    if (match == Match::undecided) {
+        m_session.console.warn_incomplete(undecided_text(1));
+    }
     return match == Match::yes;
 }
 

@@ -8,25 +8,6 @@
 #include <algorithm>
 
 namespace rmqha::transfer {
-namespace {
-
-/// Empty if reading the queue harms nobody.
-std::string harm_of(Scan const& scan)
-{
-    auto const& facts = scan.facts();
-    if (!scan.differences().empty()) {
-        return scan.differences().front().text;
-    }
-    if (facts.consumers > 0 && facts.ready > 0 && !facts.is_stream()) {
-        return "its consumers would have to wait while it is read";
-    }
-    if (facts.ready > MatchCounter::k_most_previewed) {
-        return fmt::format("a dry run reads at most {}", base::counted(MatchCounter::k_most_previewed, "message"));
-    }
-    return {};
-}
-
-} // namespace
 
 std::string matches_text(MatchCount const& count)
 {
@@ -38,7 +19,7 @@ std::string matches_text(MatchCount const& count)
 }
 
 MatchCounter::MatchCounter(session::Session& session, Options options)
-    : m_session(session), m_options(std::move(options)), m_evidence(m_options.misreadings.size())
+    : m_session(session), m_options(std::move(options))
 {
 }
 
@@ -46,60 +27,62 @@ MatchCount MatchCounter::preview(std::string const& queue)
 {
     try {
         m_session.credentials().require_writable();
-        auto const harm = harm_of(Scan(m_session, {.queue = queue, .command = m_options.command, .preview = true}));
-        return harm.empty() ? count(queue) : MatchCount{.why_unknown = harm};
-    } catch (base::Error const& error) {
-        if (error.code() == base::ExitCode::partial) {
-            throw;
+        auto const facts = Scan(m_session, {.queue = queue, .command = m_options.command, .preview = true}).facts();
+        if (!facts.is_stream() && facts.ready > 0) {
+            return {.why_unknown = "a dry run takes no message; `rmqha queue inspect --where` counts them"};
         }
+        if (facts.ready > k_most_previewed) {
+            return {.why_unknown =
+                        fmt::format("a dry run reads at most {}", base::counted(k_most_previewed, "message"))};
+        }
+        return facts.is_stream() ? count(queue) : MatchCount{.matching = 0};
+    } catch (base::Error const& error) {
         return {.why_unknown = error.what()};
     }
 }
 
-MatchCount MatchCounter::count(std::string const& queue)
+ScanTally MatchCounter::scan(std::string const& queue, Selection const& selection, std::optional<std::uint64_t> most)
 {
-    Scan scan(m_session, {.queue = queue, .command = m_options.command, .accepted = m_options.accepted});
-    std::uint64_t matching = 0;
-    auto const before = m_evidence;
-    auto const take = [&, now = m_session.clock.wall()](MessageView const& delivered) {
-        MessageView const message(delivered.delivery(), now, m_options.origin_header);
-        bool const matches = m_options.selection.match(message) == Match::yes;
-        matching += matches ? 1U : 0U;
-        for (std::size_t i = 0; i < m_evidence.size(); ++i) {
-            auto const& misreading = m_options.misreadings[i];
-            auto& evidence = m_evidence[i];
-            evidence.has_literal_value = evidence.has_literal_value || misreading.literal.match(message) == Match::yes;
-            evidence.unintended += matches && !misreading.was_meant(message) ? 1U : 0U;
-        }
-    };
-    scan.run({.take = take, .restart = [&] {
-                  matching = 0;
-                  m_evidence = before;
-              }});
+    Scan scan(m_session, {.queue = queue,
+                          .command = m_options.command,
+                          .selection = selection,
+                          .count = most,
+                          .accepted = m_options.accepted,
+                          .origin_header = m_options.origin_header});
+    scan.run({.take = [](MessageView const& /*message*/) {}, .restart = [] {}});
     if (scan.report().dropped.messages > 0) {
         throw base::Error(base::ExitCode::partial, fmt::format("{}: stopped after counting", m_options.command),
                           "Put the dropped messages back as shown above, then run the same command again.");
     }
-    return {.matching = matching, .read = scan.report().tally.read};
+    return scan.report().tally;
 }
 
-bool MatchCounter::needs_count() const
+MatchCount MatchCounter::count(std::string const& queue)
 {
-    return std::ranges::any_of(m_options.misreadings, &Misreading::may_widen);
+    auto const tally = scan(queue, m_options.selection, std::nullopt);
+    return {.matching = tally.selected, .read = tally.read};
 }
 
-void MatchCounter::refuse_misreading() const
+void MatchCounter::require_negated_fields(std::vector<std::string> const& queues)
 {
-    for (std::size_t i = 0; i < m_evidence.size(); ++i) {
-        auto const& misreading = m_options.misreadings[i];
-        if (!m_evidence[i].has_literal_value && m_evidence[i].unintended > 0) {
+    amqp::Delivery const bare;
+    for (auto const& condition : m_options.selection.conditions()) {
+        if (!condition.negated || condition.field.value_in({bare, m_session.clock.wall()})) { // every message has it
+            continue;
+        }
+        auto const name = condition.field.name();
+        std::uint64_t read = 0;
+        bool const is_found = std::ranges::any_of(queues, [&](std::string const& queue) {
+            auto const tally = scan(queue, Selection({name + "~^"}), 1);
+            read += tally.read;
+            return tally.selected > 0;
+        });
+        if (!is_found && read > 0) {
             throw base::Error(
-                base::ExitCode::no,
-                fmt::format("--where {}: no message has this exact value, so it selects {} that you probably meant to "
-                            "keep",
-                            misreading.condition, base::counted(m_evidence[i].unintended, "message")),
-                fmt::format("Nothing was removed. Write {}, or add --literal if the value is right.",
-                            misreading.meant_text()));
+                base::ExitCode::usage,
+                fmt::format("--where: no message has {}, so its negation selects all {}", name,
+                            base::counted(read, "message")),
+                "Nothing was removed. Check the name with `rmqha queue inspect`; if it is right, add --literal.");
         }
     }
 }

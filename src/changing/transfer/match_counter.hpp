@@ -1,6 +1,6 @@
 #pragma once
 
-#include "transfer/misreading.hpp"
+#include "transfer/selection.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -14,6 +14,8 @@ class Session;
 
 namespace rmqha::transfer {
 
+struct ScanTally;
+
 struct MatchCount {
     std::optional<std::uint64_t> matching{};
     std::uint64_t read = 0;
@@ -25,37 +27,31 @@ std::string matches_text(MatchCount const& count);
 /// Shows what a selection would take, before a command acts on it: reads queues, and gives all messages back.
 class MatchCounter {
 public:
+    static constexpr std::uint64_t k_most_previewed = 100'000; ///< messages of a stream
+
     struct Options {
         std::string command; ///< for the names of connections
         Selection selection;
-        std::vector<Misreading> misreadings{};
         std::set<std::string> accepted{}; ///< keys of differences
         std::string origin_header{};
     };
-    static constexpr std::uint64_t k_most_previewed = 100'000; ///< messages of a queue
 
     MatchCounter(session::Session& session, Options options);
 
-    /// For a dry run: reads the queue only if that costs its messages and its consumers nothing.
+    /// For a dry run: reads only a stream, since a queue would mark its messages as redelivered.
     MatchCount preview(std::string const& queue);
     /// Throws as Scan::run(), and Error(partial) if the queue has dropped messages at its delivery limit.
     MatchCount count(std::string const& queue);
 
-    /// Whether a command that removes messages must count first.
-    bool needs_count() const;
-    /// Throws Error(no) if no message that was read has a value that looks like syntax, and the selection takes
-    /// messages that the probable reading does not.
-    void refuse_misreading() const;
+    /// Throws Error(usage) if a condition negates a field that no message of these queues has: it would select them
+    /// all. Reads up to the first message that has it, and throws as count() does.
+    void require_negated_fields(std::vector<std::string> const& queues);
 
 private:
-    struct Evidence {
-        bool has_literal_value = false;
-        std::uint64_t unintended = 0;
-    };
+    ScanTally scan(std::string const& queue, Selection const& selection, std::optional<std::uint64_t> most);
 
     session::Session& m_session;
     Options m_options;
-    std::vector<Evidence> m_evidence; ///< for each misreading
 };
 
 } // namespace rmqha::transfer

@@ -199,34 +199,38 @@ std::string Misreading::meant_text() const
     return fmt::format("{}", fmt::join(alternatives, ", and another run with "));
 }
 
-bool Misreading::was_meant(MessageView const& message) const
-{
-    return std::ranges::any_of(meant, [&](Selection const& one) { return one.match(message) == Match::yes; });
-}
-
 std::vector<Misreading> misreadings_of(Selection const& selection)
 {
     std::vector<Misreading> found;
     for (std::size_t i = 0; i < selection.conditions().size(); ++i) {
         auto const& condition = selection.conditions()[i];
+        if (condition.test != Selection::Test::exists && condition.text.empty()) {
+            found.push_back({.condition = selection.texts()[i], .problem = "the value is empty", .meant = {}});
+            continue;
+        }
         try {
             auto const reading = reading_of(condition);
             if (!reading) {
                 continue;
             }
-            // A pattern such as "a || b" matches everything, which says nothing about what was meant.
-            auto const literal = !condition.pattern  ? "==" + condition.text
-                                 : reading->is_split ? "~\\Q" + condition.text
-                                                     : "~" + condition.text;
             found.push_back({.condition = selection.texts()[i],
                              .problem = reading->problem,
-                             .meant = {reading->alternatives.begin(), reading->alternatives.end()},
-                             .literal = Selection({condition.field.name() + literal}),
-                             .may_widen = condition.negated || condition.pattern.has_value()});
+                             .meant = {reading->alternatives.begin(), reading->alternatives.end()}});
         } catch (base::Error const&) { // the other reading is no condition, so it was not meant
         }
     }
     return found;
+}
+
+void refuse_misreadings(Selection const& selection)
+{
+    if (auto const found = misreadings_of(selection); !found.empty()) {
+        auto const& one = found.front();
+        throw base::Error(base::ExitCode::usage, fmt::format("--where {}: {}", one.condition, one.problem),
+                          fmt::format("{} If the value is right, add --literal.",
+                                      one.meant.empty() ? base::k_unset_variable_hint
+                                                        : fmt::format("Did you mean {}?", one.meant_text())));
+    }
 }
 
 } // namespace rmqha::transfer

@@ -74,6 +74,7 @@ struct MoveReport {
     bool retry = false;
     std::vector<std::string> where{}; ///< the conditions of the selection
     std::uint64_t without_age = 0;    ///< not selected because their age is not known
+    std::uint64_t undecided = 0;      ///< see Match
     Dropped dropped{};                ///< by the source
     std::uint64_t withheld = 0;       ///< by the source, though they were wanted: see topology::QueueCount
 

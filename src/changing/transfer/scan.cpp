@@ -76,6 +76,9 @@ void Scan::run(Visitor const& visitor, std::optional<StreamProgress> earlier)
         count_withheld(count, started);
     }
     m_report.elapsed = m_session.clock.now() - started;
+    if (m_report.tally.undecided > 0) {
+        m_session.console.warn_incomplete(undecided_text(m_report.tally.undecided));
+    }
 }
 
 std::string Scan::unreadable_text() const
@@ -137,6 +140,7 @@ messaging::ConsumeOptions Scan::consume_options() const
 
 void Scan::consume(messaging::ConsumeOptions const& options, ScanHandlerOptions handling, Visitor const& visitor)
 {
+    handling.origin_header = m_options.origin_header;
     auto& console = m_session.console;
     handling.selection = m_options.selection;
     handling.expected = options.count;

@@ -21,6 +21,7 @@ struct ScanOptions {
     std::optional<std::uint64_t> count{}; ///< of selected messages
     bool removes = false;                 ///< acknowledge what the visitor has secured; a stream keeps it all the same
     std::set<std::string> accepted{};     ///< keys of differences
+    std::string origin_header{};          ///< see origin_of()
     bool preview = false;                 ///< it will not run: send the broker nothing but questions
 
     bool gives_back() const { return !removes || !selection.empty(); }

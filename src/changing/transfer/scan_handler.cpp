@@ -28,7 +28,7 @@ void ScanHandler::take(amqp::Delivery&& delivery)
         }
     }
     ++m_delivered;
-    MessageView const message(delivery, m_started);
+    MessageView const message(delivery, m_started, m_options.origin_header);
     if (m_options.counts_returns && delivery.redelivered) {
         m_tally.most_returns = std::max(m_tally.most_returns, returns_of(message.properties().headers));
     }
@@ -39,6 +39,7 @@ void ScanHandler::take(amqp::Delivery&& delivery)
         ++m_tally.read;
         auto const match = m_options.selection.match(message);
         m_tally.without_age += match == Match::unknown_age ? 1U : 0U;
+        m_tally.undecided += match == Match::undecided ? 1U : 0U;
         if (match == Match::yes) {
             m_visitor.take(message);
             ++m_tally.selected;

@@ -23,6 +23,7 @@ struct ScanTally {
     std::uint64_t read = 0;
     std::uint64_t selected = 0;
     std::uint64_t without_age = 0;              ///< not selected because their age is not known
+    std::uint64_t undecided = 0;                ///< see Match
     std::int64_t most_returns = 0;              ///< the highest x-delivery-count
     std::uint64_t repeated = 0;                 ///< when removing: at most so many were shown twice
     std::optional<std::uint64_t> next_offset{}; ///< of a stream: behind the last message that was read
@@ -39,6 +40,7 @@ struct ScanHandlerOptions {
     bool counts_returns = false;                      ///< see Browsing
     std::optional<std::uint64_t> end_offset{};        ///< of a stream: the first that is not read
     std::function<void(ScanTally const&)> progress{}; ///< at most 10 times a second; may be null
+    std::string origin_header{};                      ///< see origin_of()
 };
 
 /// Shows a Consumer's deliveries to a Visitor, and gives the verdicts of the mode. Not thread-safe.

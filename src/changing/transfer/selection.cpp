@@ -156,7 +156,7 @@ void Selection::read_operand(Condition& condition, std::string_view typed)
     }
 }
 
-bool Selection::holds(Condition const& condition, MessageField::Value const& value)
+std::optional<bool> Selection::holds(Condition const& condition, MessageField::Value const& value)
 {
     switch (condition.test) {
     case Test::exists:
@@ -165,7 +165,9 @@ bool Selection::holds(Condition const& condition, MessageField::Value const& val
         return (value.text == condition.text || (value.number && value.number == condition.number)) !=
                condition.negated;
     case Test::pattern:
-        return condition.pattern.value().matches(value.text) != condition.negated;
+        return condition.pattern.value().search(value.text).transform([&](bool found) {
+            return found != condition.negated;
+        });
     case Test::less:
     case Test::greater:
         break;
@@ -184,11 +186,20 @@ Match Selection::match(MessageView const& message) const
         auto const value = condition.field.value_in(message);
         if (!value && condition.field.unit() == MessageField::Unit::duration) {
             result = Match::unknown_age;
-        } else if (value ? !holds(condition, *value) : !condition.negated) {
+        } else if (auto const is_met = value ? holds(condition, *value) : condition.negated; !is_met) {
+            result = Match::undecided;
+        } else if (!*is_met) {
             return Match::no;
         }
     }
     return result;
+}
+
+std::string undecided_text(std::uint64_t messages)
+{
+    return fmt::format(
+        "not selected: {} on which the pattern of --where takes too long; simplify it, or leave out a leading .*",
+        base::counted(messages, "message"));
 }
 
 bool is_condition(std::string const& text)

@@ -3,6 +3,7 @@
 #include "policy/pattern.hpp"
 #include "transfer/message_field.hpp"
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,6 +14,7 @@ enum class Match {
     yes,
     no,
     unknown_age, ///< all else matches, but the message carries no time to tell its age by
+    undecided,   ///< all else matches, but a pattern takes too long on it
 };
 
 /// The messages that meet all conditions of --where. Pure.
@@ -43,11 +45,15 @@ public:
 private:
     static Condition parse(std::string_view text);
     static void read_operand(Condition& condition, std::string_view typed);
-    static bool holds(Condition const& condition, MessageField::Value const& value);
+    /// Nothing if its pattern takes too long.
+    static std::optional<bool> holds(Condition const& condition, MessageField::Value const& value);
 
     std::vector<std::string> m_texts;
     std::vector<Condition> m_conditions;
 };
+
+/// The warning for messages that are Match::undecided. Pure.
+std::string undecided_text(std::uint64_t messages);
 
 /// Whether the text is a valid condition with an operator. Pure.
 bool is_condition(std::string const& text);

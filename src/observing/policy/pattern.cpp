@@ -105,10 +105,10 @@ Pattern::Pattern(std::string const& text)
     m_code = std::move(compiled);
 }
 
-bool Pattern::matches(std::string_view name) const
+std::optional<bool> Pattern::search(std::string_view text) const
 {
     auto const& [code, start] = *static_cast<Compiled const*>(m_code.get());
-    if (!name.starts_with(start)) { // thousands of policies are asked about thousands of queues
+    if (!text.starts_with(start)) { // thousands of policies are asked about thousands of queues
         return false;
     }
     thread_local MatchData const data(pcre2_match_data_create(1, nullptr));
@@ -117,7 +117,8 @@ bool Pattern::matches(std::string_view name) const
         pcre2_set_match_limit(made.get(), k_match_limit);
         return made;
     }();
-    return pcre2_match(code.get(), bytes(name), name.size(), 0, 0, data.get(), context.get()) >= 0;
+    auto const result = pcre2_match(code.get(), bytes(text), text.size(), 0, 0, data.get(), context.get());
+    return result >= 0 || result == PCRE2_ERROR_NOMATCH ? std::optional(result >= 0) : std::nullopt;
 }
 
 } // namespace rmqha::policy

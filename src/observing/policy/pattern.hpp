@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -16,7 +17,9 @@ public:
     explicit Pattern(std::string const& text);
 
     /// A name that takes too long to decide does not match: so the broker has it.
-    bool matches(std::string_view name) const;
+    bool matches(std::string_view name) const { return search(name).value_or(false); }
+    /// Nothing if it takes too long to decide.
+    std::optional<bool> search(std::string_view text) const;
 
 private:
     std::shared_ptr<void const> m_code;
