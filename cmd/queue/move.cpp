@@ -69,6 +69,7 @@ base::ExitCode run(Context& context, MoveOptions const& options)
     order.until_idle = options.idle_timeout.has_value();
     order.full_timeout = std::chrono::minutes(1);
     order.keys = options.replaces_keys ? transfer::Keys::replaced : transfer::Keys::as_needed;
+    order.keeps_intact = !order.copy;
     order.preview = context.dry_run();
     order.accepted = options.accepted.keys();
     session::OtherSession there(context, options.target, context.stop);

@@ -6,6 +6,7 @@
 #include "topology/binding_arguments.hpp"
 #include "topology/dead_letters.hpp"
 #include "topology/delayed.hpp"
+#include "transfer/target_rules.hpp"
 
 #include <fmt/format.h>
 
@@ -95,18 +96,17 @@ private:
     /// A moved message begins its TTL anew.
     void judge_delays()
     {
-        constexpr auto k_harmless = std::chrono::hours(1);
         auto const& name = m_queue.after.name;
         auto const before = m_models.before.behavior(*m_queue.before);
         auto const messages = m_facts.messages.find(name);
         if (is_delay_queue(before) && (messages == m_facts.messages.end() || messages->second > 0)) {
             base::milliseconds const delay(*before.message_ttl);
-            add({.verdict = delay > k_harmless ? Verdict::meaning : Verdict::ready,
+            add({.verdict = delay > transfer::k_harmless_delay ? Verdict::meaning : Verdict::ready,
                  .key = "delay-queue",
                  .text = fmt::format("it is a delay queue, and the delay of its messages starts again: they arrive up "
                                      "to {} late",
                                      base::format_duration(delay)),
-                 .remedy = delay > k_harmless ? "Migrate it when it is empty, or leave it out." : ""});
+                 .remedy = delay > transfer::k_harmless_delay ? "Migrate it when it is empty, or leave it out." : ""});
         }
         if (auto const exchanges = delayed_exchanges_before(m_models.before, std::set{name});
             m_facts.mode == Mode::elsewhere && !exchanges.empty()) {

@@ -1,7 +1,9 @@
 #include "transfer/forwarder.hpp"
 
 #include "amqp/property_list.hpp"
+#include "base/units.hpp"
 #include "output/console.hpp"
+#include "release/features.hpp"
 #include "session/session.hpp"
 #include "topology/applications.hpp"
 #include "transfer/expiry_guard.hpp"
@@ -83,6 +85,9 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
     }
     amqp::PropertyList const properties(delivery.encoded_properties);
     auto const marks = marks_of(properties);
+    if (auto hazard = alteration_of(properties, marks.amqp10)) {
+        return note_hazard(std::move(*hazard));
+    }
     std::optional<Death> origin;
     if (auto objection = m_options.queue.empty() ? find_origin(delivery, origin) : ""; !objection.empty()) {
         return objection;
@@ -133,6 +138,30 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
     into.encoded_properties =
         properties.edited({.removes_header = removed, .added_headers = added, .removes_user_id = removes_user_id});
     return "";
+}
+
+std::optional<Hazard> Forwarder::alteration_of(amqp::PropertyList const& properties, bool is_amqp10)
+{
+    auto const* const source = m_options.intact_from;
+    auto const counts = [&](char const* key) { return source != nullptr && !m_options.accepted.contains(key); };
+    if (is_amqp10 && counts(k_amqp10_key) && release::has(source->version, release::Feature::native_amqp10)) {
+        return Hazard{k_amqp10_key, "it came from AMQP 1.0, and would lose the fields that AMQP 0-9-1 does not have"};
+    }
+    if (auto const user = properties.user_id(); user && counts(k_user_id_key) && !may_keep(*user)) {
+        return Hazard{
+            k_user_id_key,
+            fmt::format(R"(it would lose its user-id "{}", which takes the tag impersonator to keep)", *user)};
+    }
+    if (auto const expiration = properties.expiration(); expiration && counts("delay-queue") &&
+                                                         source->consumers == 0 && source->behavior &&
+                                                         source->behavior->dead_letter_exchange) {
+        if (base::milliseconds const delay(base::parse_integer(*expiration, 0, INT64_MAX).value_or(0));
+            delay > k_harmless_delay) {
+            return Hazard{"delay-queue",
+                          fmt::format("its delay of {} would start again", base::format_duration(delay))};
+        }
+    }
+    return std::nullopt;
 }
 
 std::string Forwarder::find_origin(amqp::Delivery const& delivery, std::optional<Death>& origin)

@@ -12,11 +12,17 @@
 #include <set>
 #include <string>
 
+namespace rmqha::amqp {
+class PropertyList;
+}
+
 namespace rmqha::transfer {
 
 class ExpiryGuard;
 
-inline constexpr auto k_amqp10_key = "amqp-1.0"; ///< of --accept
+// Keys of --accept.
+inline constexpr auto k_amqp10_key = "amqp-1.0";
+inline constexpr auto k_user_id_key = "user-id";
 
 /// Whether a message shows that it was converted from AMQP 1.0. Not all such messages do.
 bool has_amqp10_marks(std::string_view encoded_properties);
@@ -53,6 +59,7 @@ struct ForwardOptions {
     std::function<bool(std::string const& queue)> origin_exists{};
     ExpiryGuard* expiry = nullptr;                                        ///< keeps the origins of dead letters alive
     std::string (*edit_properties)(std::string const& encoded) = nullptr; ///< see MoveOrder
+    QueueFacts const* intact_from = nullptr;                              ///< the source, if MoveOrder::keeps_intact
 };
 
 /// Makes of a delivery the message that is published, with its encoded properties as they came wherever the broker
@@ -86,6 +93,7 @@ private:
     bool returns_by_exchange(Death const& death) const;
     std::optional<Hazard> take_origin_room(amqp::Delivery const& delivery, Death const& death);
     /// Returns its text.
+    std::optional<Hazard> alteration_of(amqp::PropertyList const& properties, bool is_amqp10);
     std::string note_hazard(Hazard hazard);
     bool may_keep(std::string_view user_id);
     std::optional<Hazard> hazard_of(amqp::Delivery const& delivery, std::string const& queue,

@@ -5,6 +5,7 @@
 #include "release/features.hpp"
 #include "session/connection.hpp"
 #include "session/identity.hpp"
+#include "topology/dead_letters.hpp"
 #include "transfer/move_run.hpp"
 
 #include <fmt/format.h>
@@ -124,7 +125,8 @@ void Move::Run::find_source_differences()
                              : 0;
     if (clients > 0) {
         m_report.differences.push_back(
-            {.object = m_source.object(),
+            {.impact = m_order.keeps_intact ? topology::Impact::loss : topology::Impact::change,
+             .object = m_source.object(),
              .key = k_amqp10_key,
              .text = fmt::format("its vhost has {}. Messages published over AMQP 1.0 lose subject, to, group-sequence, "
                                  "absolute-expiry-time and the types of their IDs",
@@ -164,13 +166,26 @@ void Move::Run::find_differences()
     }
     if (!m_order.compared) {
         auto const more = target_differences(comparison(), is_endless() ? m_order.count : std::optional(messages()));
-        found.insert(found.end(), more.begin(), more.end());
+        for (auto one : more) {
+            bool const endangers = m_order.keeps_intact && (one.key == "auto-delete" || one.key == "durable");
+            one.impact = endangers ? topology::Impact::loss : one.impact;
+            found.push_back(std::move(one));
+        }
     }
     auto const add = [&](topology::Difference difference) {
         difference.object = m_target->object();
         difference.vhost = m_target->vhost;
         found.push_back(std::move(difference));
     };
+    if (m_order.keeps_intact && m_source.behavior && is_delay_queue(*m_source.behavior) && m_source.consumers == 0 &&
+        m_target->behavior) {
+        if (base::milliseconds const delay(m_target->behavior->message_ttl.value_or(0)); delay > k_harmless_delay) {
+            add({.impact = topology::Impact::loss,
+                 .key = "delay-queue",
+                 .text = fmt::format("the delay of the messages starts again there: they arrive up to {} late",
+                                     base::format_duration(delay))});
+        }
+    }
     if (m_room.max_bytes) {
         m_target_bytes = target_bytes();
     }

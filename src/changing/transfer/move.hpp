@@ -42,6 +42,8 @@ struct MoveOrder {
     Selection selection{}; ///< `count` counts the selected messages; not with `follow`
     Keys keys = Keys::as_needed;
     std::string origin_header{}; ///< see origin_of()
+    /// A message stays if it would lose fields or begin a long delay again, unless that is accepted.
+    bool keeps_intact = false;
     /// Changes the encoded properties of each message; may be null.
     std::string (*edit_properties)(std::string const& encoded) = nullptr;
 

@@ -105,7 +105,8 @@ void Move::Run::pump_all(MoveProgress const& progress)
                          .gauges = origin_gauges(),
                          .origin_exists = exists,
                          .expiry = &expiry,
-                         .edit_properties = m_order.edit_properties});
+                         .edit_properties = m_order.edit_properties,
+                         .intact_from = m_order.keeps_intact ? &m_source : nullptr});
     auto const sum_up = [&] {
         m_report.alterations = forwarder.alterations();
         m_report.hazard_key = forwarder.hazard_key();

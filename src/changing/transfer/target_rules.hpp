@@ -12,6 +12,9 @@
 
 namespace rmqha::transfer {
 
+/// A moved message begins its TTL anew. Up to this delay, that needs no consent.
+inline constexpr std::chrono::hours k_harmless_delay{1};
+
 // What a target queue would do to the messages that are moved into it. All of it is pure.
 
 /// The key of the difference that says that the target's settings are not known. It is no obstacle: the target is

@@ -58,6 +58,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "unreadable-messages",
                                                                        "unroutable-messages",
                                                                        "unsaved-messages",
-                                                                       "unsynchronised-mirrors"});
+                                                                       "unsynchronised-mirrors",
+                                                                       "user-id"});
 
 } // namespace rmqha::topology
