@@ -23,6 +23,7 @@ base::ExitCode load_file(Context& context, LoadArguments const& arguments)
 {
     auto options = arguments.load;
     options.file = arguments.file;
+    options.is_vhost_chosen = context.is_typed("--vhost");
     options.accepted = arguments.accepted.keys();
     if (arguments.check) {
         answer_contents(context, arguments.file, dump::checked_contents(context, options));

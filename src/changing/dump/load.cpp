@@ -1,5 +1,6 @@
 #include "dump/load.hpp"
 
+#include "base/shell.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
 #include "dump/saver.hpp"
@@ -98,6 +99,13 @@ void Load::check_choice() const
         }
     }
     auto const file = m_options.file.string();
+    if (auto const& own = m_contents.header.vhost, &vhost = m_session.settings().vhost;
+        !m_options.is_vhost_chosen && own != vhost) {
+        throw base::Error(base::ExitCode::usage,
+                          fmt::format(R"({} is from vhost "{}", but would be loaded into "{}")", file, own, vhost),
+                          fmt::format("Say which you mean: --vhost {} or --vhost {}", base::shell_word(own),
+                                      base::shell_word(vhost)));
+    }
     if (!m_options.from.empty() && std::count(names.begin(), names.end(), m_options.from) == 0) {
         throw base::Error(base::ExitCode::no, fmt::format("{} has no queue \"{}\"", file, m_options.from),
                           "--check lists its queues." + base::did_you_mean(m_options.from, names));
