@@ -105,11 +105,13 @@ zones::Report zone_report(Context& context, audit::Facts const& facts, AuditOpti
 }
 
 /// Fills in the findings, without those that the baseline accepts.
-void add_findings(Context& context, audit::Facts const& facts, BaselineOptions const& options, Audit& audit)
+void add_findings(Context& context, audit::Facts const& facts, AuditOptions const& given, Audit& audit)
 {
+    auto const& options = given.baseline;
     auto baseline = baseline_of(context.settings(), options);
     if (!options.to_write.empty()) {
-        auto const update = audit::updated_baseline(health::baseline_to_replace(options.to_write), facts, audit.rules);
+        auto const update = audit::updated_baseline(health::baseline_to_replace(options.to_write), facts, audit.rules,
+                                                    given.vhosts.as_set());
         for (auto const& note : save_baseline(context, options.to_write, update)) {
             context.console.note(note);
         }
@@ -172,7 +174,7 @@ Audit audit_of(Context& context, AuditOptions const& options)
     audit.context = settings.context;
     audit.cluster = facts.snapshot.cluster_name;
     audit.rules = audit::applicable_rules(audit.rules, facts);
-    add_findings(context, facts, options.baseline, audit);
+    add_findings(context, facts, options, audit);
     audit.zones = std::move(facts.zones);
     audit.took = context.clock.now() - start;
     return audit;

@@ -30,7 +30,7 @@ std::size_t remove_known(std::vector<Finding>& findings, health::Baseline const&
 }
 
 health::BaselineUpdate updated_baseline(health::Baseline const& old, Facts const& facts,
-                                        std::vector<Rule> const& chosen)
+                                        std::vector<Rule> const& chosen, std::set<std::string> const& only_vhosts)
 {
     std::map<std::string, std::set<std::string>> warned;
     std::set<std::string> unchecked;
@@ -49,6 +49,11 @@ health::BaselineUpdate updated_baseline(health::Baseline const& old, Facts const
             (finding.severity == Severity::critical ? critical : unchecked).insert(finding.code);
         }
     }
+    auto const is_checked = [&](std::string const& object) {
+        return only_vhosts.empty() || std::ranges::any_of(only_vhosts, [&](std::string const& vhost) {
+                   return object.ends_with(fmt::format(R"(vhost "{}")", vhost));
+               });
+    };
     health::BaselineUpdate update{.baseline = old};
     auto& entries = update.baseline.audit;
     std::vector<std::string> accepted;
@@ -56,10 +61,10 @@ health::BaselineUpdate updated_baseline(health::Baseline const& old, Facts const
         auto& entry =
             entries.try_emplace(rule.code, health::KnownRisk{.objects = std::set<std::string>{}}).first->second;
         auto const& objects = warned[rule.code];
-        if (entry.objects && unchecked.contains(rule.code)) {
+        if (entry.objects) {
+            std::erase_if(*entry.objects,
+                          [&](std::string const& one) { return !unchecked.contains(rule.code) && is_checked(one); });
             entry.objects->insert(objects.begin(), objects.end());
-        } else if (entry.objects) {
-            entry.objects = objects;
         }
         if (!objects.empty()) {
             accepted.push_back(fmt::format("{} of {}", rule.code, base::counted(objects.size(), "object")));

@@ -10,7 +10,8 @@ namespace rmqha::audit {
 std::size_t remove_known(std::vector<Finding>& findings, health::Baseline const& baseline);
 
 /// `old` with today's warnings. The entries of rules that were not chosen, or could not be checked, keep their objects.
+/// With `only_vhosts`, the entries of other vhosts stay.
 health::BaselineUpdate updated_baseline(health::Baseline const& old, Facts const& facts,
-                                        std::vector<Rule> const& chosen);
+                                        std::vector<Rule> const& chosen, std::set<std::string> const& only_vhosts = {});
 
 } // namespace rmqha::audit
