@@ -66,7 +66,7 @@ bool take_down(Context& context, std::string const& name)
 ExitCode down(Context& context, LocalOptions const& options)
 {
     if (!options.all) {
-        auto const name = cluster_name(context, options.name);
+        auto const name = changed_cluster_name(context, options.name);
         if (!take_down(context, name)) {
             local::require_manifest(name); // throws what names the clusters there are
         }

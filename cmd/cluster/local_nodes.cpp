@@ -79,7 +79,7 @@ void warn_of_losses(Context& context, local::LocalCluster const& cluster, std::v
 
 ExitCode kill(Context& context, LocalOptions const& options)
 {
-    auto cluster = local::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(changed_cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
     warn_of_losses(context, cluster, nodes, safety::Disturbance::kill);
     auto const [alive, paused] = count_processes(cluster, nodes);
@@ -93,7 +93,7 @@ ExitCode kill(Context& context, LocalOptions const& options)
 
 ExitCode pause(Context& context, LocalOptions const& options)
 {
-    auto cluster = local::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(changed_cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
     warn_of_losses(context, cluster, nodes, safety::Disturbance::pause);
     auto const [alive, paused] = count_processes(cluster, nodes);
@@ -107,7 +107,7 @@ ExitCode pause(Context& context, LocalOptions const& options)
 
 ExitCode resume(Context& context, LocalOptions const& options)
 {
-    auto cluster = local::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(changed_cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
     auto const [alive, paused] = count_processes(cluster, nodes);
     for (auto const* const node : nodes) {
@@ -120,7 +120,7 @@ ExitCode resume(Context& context, LocalOptions const& options)
 
 ExitCode stop(Context& context, LocalOptions const& options)
 {
-    auto cluster = local::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(changed_cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
     warn_of_losses(context, cluster, nodes, safety::Disturbance::stop);
     auto const [alive, paused] = count_processes(cluster, nodes);
@@ -136,7 +136,7 @@ ExitCode stop(Context& context, LocalOptions const& options)
 
 ExitCode restart(Context& context, LocalOptions const& options)
 {
-    auto cluster = local::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(changed_cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
     warn_of_losses(context, cluster, nodes, safety::Disturbance::stop);
     local::RestartOptions const how{!options.no_wait, options.wait};
@@ -151,7 +151,7 @@ ExitCode restart(Context& context, LocalOptions const& options)
 
 ExitCode ctl(Context& context, LocalOptions const& options)
 {
-    auto cluster = local::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(changed_cluster_name(context, options.name));
     auto words = options.words;
     auto const* node = &cluster.nodes.front();
     if (options.node.starts_with("rabbitmq")) {

@@ -51,6 +51,18 @@ std::string cluster_name(Context& context, std::optional<std::string> const& giv
     return asked;
 }
 
+std::string changed_cluster_name(Context& context, std::optional<std::string> const& given)
+{
+    if (auto const variable = base::environment("RMQHA_CONTEXT"); variable && !given &&
+                                                                  context.configuration().given_context().empty() &&
+                                                                  in_file(context, *variable) != nullptr) {
+        throw base::Error(base::ExitCode::usage,
+                          fmt::format(R"(RMQHA_CONTEXT: "{}" is not a local cluster)", *variable),
+                          "Name a local cluster with --name; `rmqha cluster list` shows them.");
+    }
+    return cluster_name(context, given);
+}
+
 bool means_local_cluster(Context& context, std::optional<std::string> const& given)
 {
     auto& configuration = context.configuration();
