@@ -3,6 +3,7 @@
 #include "cmd/bench/existing_queues.hpp"
 #include "cmd/bench/html.hpp"
 #include "cmd/bench/load.hpp"
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 
 #include "base/error.hpp"
@@ -210,6 +211,7 @@ void add_bench_compare(Command bench)
                        "runs of each candidate; the starting order rotates (default 3)");
     command.add_text("--report", options->report, "FILE", "write a report with charts to this HTML file");
     add_bench_load(command, options->load);
+    add_accept(command, {k_foreign_messages_key}, "let the load discard the messages of other publishers in --queue");
     command.set_examples(
         {{"rmqha bench compare", "compare quorum queues, classic queues and streams"},
          {"rmqha bench compare -t quorum -w 1,100,1000 --rate 2000", "show how the confirm window affects latency"},

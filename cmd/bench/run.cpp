@@ -3,6 +3,7 @@
 #include "cmd/bench/html.hpp"
 #include "cmd/bench/load.hpp"
 #include "cmd/bench/result_page.hpp"
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 
 #include "base/error.hpp"
@@ -169,6 +170,7 @@ void add_bench_run(Command bench)
         .needs(baseline);
     verdict.add_text("--csv", options->csv, "FILE", "also write a line for each second to this file");
     verdict.add_text("--report", options->report, "FILE", "write a report with charts to this HTML file");
+    add_accept(sub, {k_foreign_messages_key}, "let the load discard the messages of other publishers in --queue");
     sub.set_examples({{"rmqha bench run", "one producer and one consumer on a quorum queue, as fast as possible"},
                       {"rmqha bench run -t classic --no-confirm --no-ack -x 4 --consumers 4 --queues 4",
                        "measure without confirms and acknowledgements"},

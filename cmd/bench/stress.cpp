@@ -32,7 +32,6 @@ struct StressOptions {
     base::milliseconds fault_hold = 10s;
     std::vector<std::string> assertions;
     std::optional<double> growth_max;
-    Accepted accepted;
 
     StressOptions() { load.usual_duration = "10m"; }
 };
@@ -116,13 +115,15 @@ ExitCode stress(Context& context, StressOptions const& options)
     if (!kinds.empty()) {
         require_within_fence(context, "");
     }
-    if (!kinds.empty() && !may_break(context, fmt::format("break a node of the cluster every {}",
-                                                          base::format_duration(options.fault_every)))) {
+    if (!kinds.empty() &&
+        !agree_to_step(context, {.question = breaking_question(
+                                     context, fmt::format("break a node of the cluster every {}",
+                                                          base::format_duration(options.fault_every)))})) {
         console.note("no fault was injected");
         return ExitCode::no;
     }
     auto load = options.load;
-    drill::BystanderOptions bystanders{.accepted = options.accepted.keys()};
+    drill::BystanderOptions bystanders{.accepted = context.accepted()};
     for (auto const& queue : agree_on_existing_queues(context, workload::target_of(context), load)) {
         if (load.consumers > 0) { // else what others have there is to stay
             bystanders.own.emplace(context.settings().vhost, queue);
@@ -175,7 +176,7 @@ void add_bench_stress(Command bench)
     faults.add_duration("--fault-every", options->fault_every, "time between recovery and the next fault (default 1m)")
         .needs(fault);
     faults.add_duration("--fault-hold", options->fault_hold, "how long a node stays broken (default 10s)").needs(fault);
-    add_accepted_losses(faults, options->accepted).needs(fault);
+    add_accepted_losses(faults, {k_foreign_messages_key});
     auto const verdict = sub.under("Checks");
     verdict.add_text("--assert", options->assertions, "CONDITION",
                      "exit with 1 unless this is true: p99<20ms, lost==0, publish_gap<30s; repeat for more");

@@ -20,9 +20,9 @@ void answer(Context& context, std::string const& page, nlohmann::ordered_json co
     }
 }
 
-nlohmann::ordered_json with_changed(Context const& context, nlohmann::ordered_json json, bool changed)
+nlohmann::ordered_json with_changed(Context& context, nlohmann::ordered_json json, bool changed)
 {
-    json["changed"] = changed && !context.dry_run();
+    json["changed"] = changed && context.confirmation().is_applying();
     return json;
 }
 

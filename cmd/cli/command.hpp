@@ -19,6 +19,31 @@ class Option;
 } // namespace CLI
 namespace rmqha::cmd {
 
+/// What the user has agreed to, and the way to ask for more, which only change.hpp can use.
+class Confirmation {
+public:
+    using Ask = std::function<bool(std::string const& question)>;
+
+    /// `ask` says yes at once if `assumes_yes`, and throws Error(usage) if nobody can be asked.
+    Confirmation(Ask ask, bool assumes_yes, std::set<std::string> accepted)
+        : m_ask(std::move(ask)), m_assumes_yes(assumes_yes), m_accepted(std::move(accepted))
+    {
+    }
+
+    bool assumes_yes() const { return m_assumes_yes; }
+    std::set<std::string> const& accepted() const { return m_accepted; }
+    /// Whether run_change() has begun to apply the change.
+    bool is_applying() const { return m_is_applying; }
+
+private:
+    friend class ChangeRun;
+
+    Ask m_ask;
+    bool m_assumes_yes;
+    std::set<std::string> m_accepted;
+    bool m_is_applying = false;
+};
+
 /// What every command gets: its cluster and the world it acts in, and how it is to answer.
 class Context : public session::Session {
 public:
@@ -27,11 +52,11 @@ public:
     /// Only lists have it, and ask answer_list(); their format() is then a table.
     virtual bool wants_csv() const { return false; }
     virtual bool dry_run() const = 0;
-    /// True when --yes was given, or the user says yes to "question? [y/N]" on a terminal. Without a terminal and
-    /// without --yes: throws Error(usage) that says to give --yes.
-    virtual bool confirmed(std::string const& question) = 0;
-    /// Whether confirmed() says yes without asking. Then nobody has agreed to the figures of a question.
-    virtual bool assumes_yes() const { return false; }
+    virtual Confirmation& confirmation() = 0;
+    /// --yes: nobody has agreed to the figures of a question.
+    bool assumes_yes() { return confirmation().assumes_yes(); }
+    /// The keys of --accept.
+    std::set<std::string> const& accepted() { return confirmation().accepted(); }
     /// Whether the option, by its long name, stood on the command line; a variable or a file does not count.
     virtual bool is_typed(std::string const& /*option*/) const { return false; }
     /// The command's default deadline counts from now. One that was given does not move.
@@ -47,8 +72,9 @@ void answer_json(Context& context, nlohmann::ordered_json const& answer);
 /// Answers with the page or with the document, as --format says. Where one of them is long, ask wants_table() instead.
 void answer(Context& context, std::string const& page, nlohmann::ordered_json const& json);
 
-/// The document with the key "changed", which every changing command answers with. It is false in a dry run.
-nlohmann::ordered_json with_changed(Context const& context, nlohmann::ordered_json json, bool changed);
+/// The document with the key "changed", which every changing command answers with. It is false until run_change()
+/// applies the change, and so in a dry run.
+nlohmann::ordered_json with_changed(Context& context, nlohmann::ordered_json json, bool changed);
 
 /// For a command whose JSON has nothing else to say. It prints no page.
 void answer_changed(Context& context, bool changed);
@@ -90,6 +116,7 @@ struct Behaviour {
     // What the options say of themselves: see Option.
     std::vector<UnusedRule> unused{};
     std::set<CLI::Option const*> safeguards{};
+    std::set<CLI::Option const*> consents{};
     std::vector<CLI::Option const*> only_reading{};
     std::vector<CLI::Option const*> changed_contexts{};
     CLI::Option const* changed_vhost = nullptr;

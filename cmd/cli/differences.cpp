@@ -4,6 +4,7 @@
 #include "output/table.hpp"
 #include "output/text.hpp"
 #include "policy/key.hpp"
+#include "safety/disturbance.hpp"
 #include "topology/accept_keys.hpp"
 #include "topology/waiting.hpp"
 
@@ -77,50 +78,66 @@ std::string dropping_text(std::vector<topology::Waiting> const& hit)
                                                                       : " on expiry or rejection");
 }
 
-/// Empty for a key of a difference.
-std::string unknown_key_warning(std::string const& word)
+std::vector<std::string> known_keys()
 {
     std::vector<std::string> known(topology::k_accept_keys.begin(), topology::k_accept_keys.end());
     for (auto const& key : policy::keys()) {
         known.emplace_back(key.name);
     }
-    bool const is_argument = word.starts_with("x-");
-    auto const bare = word.substr(is_argument ? 2 : 0);
-    auto const nearest = base::nearest_word(bare, known);
-    if (std::ranges::count(known, bare) > 0 || word == "policy-tie" || (is_argument && !nearest)) {
-        return "";
-    }
-    return fmt::format("--accept \"{}\": not one of the keys in rmqha(1){}", word,
-                       nearest ? fmt::format("; did you mean \"{}\"?", *nearest) : "");
+    return known;
+}
+
+Option add_accept_option(Command command, std::string const& help, std::function<void(std::string const&)> check)
+{
+    auto const words = std::make_shared<std::vector<std::string>>();
+    command.add_check(
+        [words, check = std::move(check)](Context& /*context*/) { std::ranges::for_each(*words, check); });
+    return command.add_text("--accept", *words, "KEY", help).delimiter(',').consent();
 }
 
 } // namespace
 
-Option add_accept(Command command, Accepted& accepted)
+bool is_known_key(std::string const& word)
 {
-    command.add_check([&accepted](Context& context) {
-        for (auto const& word : accepted.words) {
-            if (auto const warning = unknown_key_warning(word); !warning.empty()) {
-                context.console.warn(warning);
-            }
+    auto const known = known_keys();
+    auto const bare = word.substr(word.starts_with("x-") ? 2 : 0);
+    return std::ranges::contains(known, bare) || word.starts_with("policy-") ||
+           (bare != word && !base::nearest_word(bare, known));
+}
+
+base::Error unknown_key_error(std::string const& word)
+{
+    return {base::ExitCode::usage, fmt::format(R"(--accept: no such key "{}")", word),
+            "A refusal names its key, and rmqha(1) lists them." +
+                base::did_you_mean(word.substr(word.starts_with("x-") ? 2 : 0), known_keys())};
+}
+
+Option add_accept(Command command)
+{
+    auto const check = [](std::string const& word) { // run_change() knows whether another word is that of a plugin
+        if (!is_known_key(word) && !word.starts_with("x-") && base::nearest_word(word, known_keys())) {
+            throw unknown_key_error(word);
         }
-    });
-    return command
-        .add_text("--accept", accepted.words, "KEY", "override the safety check with this key; repeat for more")
-        .delimiter(',')
+    };
+    return add_accept_option(command, "override the safety check with this key; repeat for more", check)
         .suggest({topology::k_accept_keys.begin(), topology::k_accept_keys.end()});
 }
 
-Option add_accept(Command command, Accepted& accepted, std::vector<std::string> const& keys, std::string const& help)
+Option add_accept(Command command, std::vector<std::string> const& keys, std::string const& help)
 {
-    command.add_check([&accepted, keys](Context& /*context*/) {
-        for (auto const& word : accepted.words) {
-            if (std::ranges::count(keys, word) == 0) {
-                base::fail(base::ExitCode::usage, "--accept: \"{}\" is not one of {}", word, fmt::join(keys, ", "));
-            }
+    auto const check = [keys](std::string const& word) {
+        if (!std::ranges::contains(keys, word)) {
+            base::fail(base::ExitCode::usage, "--accept: \"{}\" is not one of {}", word, fmt::join(keys, ", "));
         }
-    });
-    return command.add_text("--accept", accepted.words, "KEY", help).delimiter(',').suggest(keys);
+    };
+    return add_accept_option(command, help, check).suggest(keys);
+}
+
+Option add_accepted_losses(Command command, std::vector<std::string> const& more)
+{
+    auto keys = safety::loss_keys();
+    keys.append_range(more);
+    return add_accept(command, keys, "let other clients lose messages in the way that this key names; repeat for more");
 }
 
 std::string differences_page(std::vector<Difference> const& differences, std::vector<Difference> const& obstacles,
@@ -170,39 +187,35 @@ void note_differences(Context& context, std::vector<Difference> const& differenc
     }
 }
 
-void warn_of_messages_hit(Context& context, std::vector<Difference> const& differences)
+std::vector<topology::Waiting> warn_of_messages_hit(Context& context, std::vector<Difference> const& differences)
 {
-    if (auto const hit = topology::messages_hit(context, differences); !hit.empty()) {
+    auto hit = topology::messages_hit(context, differences);
+    if (!hit.empty()) {
         context.console.warn("this would " + dropping_text(hit));
     }
+    return hit;
 }
 
-bool passes_gate(Context& context, std::string const& action, std::vector<Difference> const& differences,
-                 std::vector<Difference> const& obstacles)
+ChangePlan plan_with_waiting(Context& context, std::string question, std::vector<Difference> differences,
+                             std::vector<Difference> objections)
 {
-    note_differences(context, differences, obstacles);
-    topology::refuse(obstacles);
-    auto const hit = topology::messages_hit(context, differences);
-    std::vector<std::string> parts{action};
-    if (!hit.empty()) {
-        parts.push_back(dropping_text(hit));
-        if (context.assumes_yes()) {
-            context.console.warn("about to " + parts.back());
-        }
+    auto const hit = warn_of_messages_hit(context, differences);
+    if (!hit.empty() && !question.empty()) {
+        question += ", and " + dropping_text(hit);
     }
-    auto others = differences; // those that can only hit later messages
-    auto const is_of_link = [](Difference const& one) { return one.key == "links" && one.impact == Impact::loss; };
-    if (std::erase_if(others, is_of_link) > 0) {
-        parts.emplace_back("drop the messages that wait for a shovel or federation link");
+    ChangePlan plan{
+        .question = std::move(question), .differences = std::move(differences), .objections = std::move(objections)};
+    auto delayed = hit;
+    std::erase_if(delayed, std::not_fn(&topology::Waiting::is_exchange));
+    if (!delayed.empty()) {
+        plan.obstacles.push_back({"delayed-messages", "this would " + dropping_text(delayed)});
     }
-    std::erase_if(others, [&](Difference const& one) {
-        return one.key.starts_with("max-") || std::ranges::count(hit, one.object.name, &topology::Waiting::queue) > 0;
-    });
-    std::erase(parts, "");
-    if (auto const risk = topology::risk_text(others); !parts.empty() && !risk.empty()) {
-        parts.push_back(risk);
-    }
-    return parts.empty() || context.confirmed(fmt::format("{}", fmt::join(parts, ", and ")));
+    return plan;
+}
+
+topology::Obstacle unchecked_effect(std::string const& reason)
+{
+    return {"unchecked-queues", "it is not known what this does to the queues: " + reason};
 }
 
 nlohmann::ordered_json differences_json(std::vector<Difference> const& differences,

@@ -7,7 +7,6 @@
 #include "base/error.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
-#include "safety/disturbance.hpp"
 
 #include <fmt/format.h>
 
@@ -53,12 +52,6 @@ std::vector<drill::FaultKind> named_faults(Context& context, std::vector<std::st
     return faults;
 }
 
-Option add_accepted_losses(Command command, Accepted& accepted)
-{
-    return add_accept(command, accepted, safety::loss_keys(),
-                      "let faults lose other clients' messages in the way that this key names; repeat for more");
-}
-
 std::unique_ptr<runner::Runner> runner_for_faults(Context& context, std::vector<drill::FaultKind> const& faults)
 {
     if (std::ranges::all_of(faults, [](auto kind) { return kind == drill::FaultKind::command; })) {
@@ -80,9 +73,9 @@ std::unique_ptr<runner::Runner> runner_for_faults(Context& context, std::vector<
     return runner;
 }
 
-bool may_break(Context& context, std::string const& what)
+std::string breaking_question(Context& context, std::string const& what)
 {
-    return runs_local_cluster(context) || context.confirmed(what);
+    return runs_local_cluster(context) ? "" : what;
 }
 
 std::string text_of(DrillQuestion const& question)
@@ -95,11 +88,11 @@ std::string text_of(DrillQuestion const& question)
             costs.push_back(cost_of(kind));
         }
     }
-    return fmt::format(
-        "break {} of cluster {} ({}), {}, for at least {}{}; meanwhile {}", question.node, question.cluster,
-        question.command.empty() ? fmt::format("{}", fmt::join(words, ", ")) : question.command,
-        question.rounds == 1 ? "once" : fmt::format("{} times", question.rounds), base::format_duration(question.hold),
-        question.rounds == 1 ? "" : " each", fmt::join(costs, "; or "));
+    return fmt::format("break {} ({}), {}, for at least {}{}; meanwhile {}", question.node,
+                       question.command.empty() ? fmt::format("{}", fmt::join(words, ", ")) : question.command,
+                       question.rounds == 1 ? "once" : fmt::format("{} times", question.rounds),
+                       base::format_duration(question.hold), question.rounds == 1 ? "" : " each",
+                       fmt::join(costs, "; or "));
 }
 
 } // namespace rmqha::cmd

@@ -17,21 +17,16 @@ std::vector<std::string> fault_words();
 /// words, and for a pause of pods.
 std::vector<drill::FaultKind> named_faults(Context& context, std::vector<std::string> const& words);
 
-/// --accept, with the keys of what a fault can cost other clients.
-Option add_accepted_losses(Command command, Accepted& accepted);
-
 /// The way to break the context's nodes with these faults; null if none needs it. Unless in a dry run, throws Error(no)
 /// if it leads to other nodes, or to containers that do not survive a restart.
 std::unique_ptr<runner::Runner> runner_for_faults(Context& context, std::vector<drill::FaultKind> const& faults);
 
-/// Whether the cluster may be broken: one that `rmqha cluster up` made may, another when the user agrees to "break
-/// nodes of ...".
-bool may_break(Context& context, std::string const& what);
+/// The question before a cluster is broken: `what`, or none for one that `rmqha cluster up` made.
+std::string breaking_question(Context& context, std::string const& what);
 
 /// What a person is asked before a drill: which node is broken, how, how often and long, and what that costs. Pure.
 struct DrillQuestion {
     std::string node;
-    std::string cluster;
     std::vector<drill::FaultKind> faults;
     std::string command; ///< in place of them; empty: none
     int rounds = 1;

@@ -90,6 +90,12 @@ Option Option::safeguard() const
     return *this;
 }
 
+Option Option::consent() const
+{
+    m_command->consents.insert(m_option);
+    return *this;
+}
+
 Option Option::only_reads() const
 {
     m_command->only_reading.push_back(m_option);

@@ -45,6 +45,8 @@ public:
     Option unused_if(OptionCondition condition, char const* reason) const;
     /// It could narrow a change or make it safer, so it is refused where another option would get that warning.
     Option safeguard() const;
+    /// It agrees to a loss, so a command that changes the cluster does not take it from a configuration file.
+    Option consent() const;
     /// With it, the command changes nothing.
     Option only_reads() const;
     /// It names contexts whose clusters the command changes.

@@ -1,6 +1,6 @@
 #include "cmd/cli/own_nodes.hpp"
 
-#include "cmd/cli/command.hpp"
+#include "cmd/cli/change.hpp"
 #include "cmd/cli/node_naming.hpp"
 #include "cmd/cli/orchestrator.hpp"
 #include "cmd/cli/runner.hpp"
@@ -54,7 +54,7 @@ runner::Consent consent_of(Context& context)
     return [&context](std::string const& node, std::string const& lack) {
         auto const question = fmt::format("run RabbitMQ's tools beside {}, which may get it killed ({})", node, lack);
         try {
-            bool const agrees = context.confirmed(question);
+            bool const agrees = agree_to_step(context, {.question = question});
             if (agrees && context.assumes_yes()) {
                 context.console.warn("about to " + question);
             }

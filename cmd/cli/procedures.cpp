@@ -51,12 +51,18 @@ void run_procedure(Context& context, ProcedureOptions const& options,
                            .journal = &options.journal,
                            .subject = options.subject,
                            .dry_run = options.dry_run};
-    if (options.agrees) {
+    if (options.plan_of) {
         world.agrees = [&](procedure::Step const& step) {
             for (auto const& queue : step.lost_queues) {
                 console.warn(fmt::format("will be lost from {}", queue.text));
             }
-            return options.agrees(step);
+            auto plan = options.plan_of(step);
+            if (!step.lost_queues.empty() && !options.may_lose_queues) {
+                plan.obstacles.push_back(
+                    {k_lost_queues_key, fmt::format("{} {} would lose {}", step.code, step.node, step.loss)});
+            }
+            plan.harms = options.costs != nullptr ? options.costs->losses() : safety::Harms{};
+            return agree_to_step(context, plan);
         };
     }
     if (options.costs != nullptr) {
@@ -65,7 +71,11 @@ void run_procedure(Context& context, ProcedureOptions const& options,
             world.restore = [&] { options.costs->restore_replicas(); };
         }
     }
-    work(world);
+    auto const act = [&]() -> ExitStatus {
+        work(world);
+        return base::ExitCode::ok;
+    };
+    run_change(context, {.preview = act, .apply = act});
     console.clear_progress();
 }
 

@@ -1,6 +1,7 @@
 #include "cmd/cli/program.hpp"
 
 #include "cmd/cli/broker_wait.hpp"
+#include "cmd/cli/change.hpp"
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/doubtful_input.hpp"
 #include "cmd/cli/help.hpp"
@@ -169,7 +170,10 @@ Behaviour chosen(CLI::App& root, Behaviours const& behaviours)
 ExitStatus run_action(Context& context, Behaviour const& command)
 {
     try {
-        return command.action(context);
+        auto const act = [&] { return command.action(context); };
+        bool const has_no_plan =
+            command.traits.effect == Effect::writes_files || command.traits.effect == Effect::changes_at_once;
+        return has_no_plan ? run_change(context, {.preview = act, .apply = act}) : act();
     } catch (base::NotFound const& missing) {
         if (command.if_exists == nullptr || !*command.if_exists) {
             throw;
@@ -247,12 +251,18 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
         }
         auto configuration = make_configuration(root, options);
         refuse_doubtful_options(root);
-        if (!root.got_subcommand(k_completion_helper)) { // completion should not depend on a file without mistakes
-            fill_in(root, configuration);
-        }
-        console.emplace(options.console, environment.streams, &environment.stop);
-        session::ReleaseWatch watch(environment.network, *console);
         auto command = chosen(root, behaviours);
+        std::vector<std::string> ignored;
+        if (!root.got_subcommand(k_completion_helper)) { // completion should not depend on a file without mistakes
+            ignored = fill_in(root, configuration,
+                              changes_cluster(command.traits.effect) ? command.consents : decltype(command.consents){});
+        }
+        options.accepted = accepted_keys(root);
+        console.emplace(options.console, environment.streams, &environment.stop);
+        for (auto const& place : ignored) {
+            console->warn(place + " is ignored: a file cannot agree to a loss; give the option on the command line");
+        }
+        session::ReleaseWatch watch(environment.network, *console);
         bool const changes = command.traits.effect != Effect::reads;
         Environment const watched{environment.stop, environment.clock, changes ? watch : environment.network,
                                   environment.streams, environment.confirm};

@@ -66,6 +66,7 @@ public:
           m_environment(environment),
           m_options(options),
           m_configuration(configuration),
+          m_confirmation(std::bind_front(&CommandContext::ask, this), options.yes, options.accepted),
           m_start(environment.clock.now())
     {
     }
@@ -96,7 +97,7 @@ public:
         m_deadline = base::k_never;
     }
     bool dry_run() const override { return m_options.dry_run; }
-    bool assumes_yes() const override { return m_options.yes; }
+    Confirmation& confirmation() override { return m_confirmation; }
 
     base::Credentials const& credentials() override
     {
@@ -121,7 +122,17 @@ public:
         return *m_credentials;
     }
 
-    bool confirmed(std::string const& question) override
+    base::TimePoint deadline(base::milliseconds default_time) override
+    {
+        auto const time = m_configuration.deadline().value_or(default_time);
+        auto const start = m_start + m_asked;
+        auto const most = std::chrono::duration_cast<base::milliseconds>(base::k_never - start);
+        m_deadline = time < most ? start + time : base::k_never;
+        return m_deadline;
+    }
+
+private:
+    bool ask(std::string const& question)
     {
         if (m_options.yes) {
             if (!is_typed("--yes")) { // perhaps set long ago, for something else
@@ -144,16 +155,6 @@ public:
         return answer == "y" || answer == "Y" || answer == "yes";
     }
 
-    base::TimePoint deadline(base::milliseconds default_time) override
-    {
-        auto const time = m_configuration.deadline().value_or(default_time);
-        auto const start = m_start + m_asked;
-        auto const most = std::chrono::duration_cast<base::milliseconds>(base::k_never - start);
-        m_deadline = time < most ? start + time : base::k_never;
-        return m_deadline;
-    }
-
-private:
     /// By a flag, or a variable of the environment.
     bool given(std::string const& name) const
     {
@@ -197,6 +198,7 @@ private:
     Environment const& m_environment;
     SharedOptions const& m_options;
     config::Configuration& m_configuration;
+    Confirmation m_confirmation;
     bool m_noted = false;
     base::TimePoint m_start;
     base::Duration m_asked{0}; ///< time the user took to answer
@@ -269,6 +271,17 @@ void add_shared_options(Command root, SharedOptions& options)
     auto const changes = root.under(k_changes_group);
     changes.add_flag("--dry-run", options.dry_run, "show what would change, and change nothing");
     changes.add_flag("-y,--yes", options.yes, "do not ask for confirmation");
+}
+
+std::set<std::string> accepted_keys(CLI::App& root)
+{
+    std::set<std::string> keys;
+    if (auto const* const option = option_of(chosen_commands(root).back(), "--accept")) {
+        for (auto const& word : given_values(*option)) {
+            keys.insert_range(CLI::detail::split(word, ','));
+        }
+    }
+    return keys;
 }
 
 void check_dry_run(CLI::App& root, SharedOptions const& options)

@@ -27,11 +27,15 @@ struct SharedOptions {
     std::optional<base::milliseconds> wait_for_broker;
     std::string context;
     std::string config;
+    std::set<std::string> accepted; ///< keys of --accept
     std::set<std::string> typed; ///< long names of all options on the command line
 };
 
 /// Adds the options that stand before or after every command: the connection's, --context, --config, output, changes.
 void add_shared_options(Command root, SharedOptions& options);
+
+/// Of the chosen command, after fill_in().
+std::set<std::string> accepted_keys(CLI::App& root);
 
 /// Throws Error(usage) when --dry-run was asked of a command that cannot obey it.
 void check_dry_run(CLI::App& root, SharedOptions const& options);

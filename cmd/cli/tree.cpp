@@ -344,26 +344,33 @@ void parse(CLI::App& root, int argc, char const* const* argv)
 namespace {
 
 /// The command's own options, from one kind of source alone if given.
-void fill_in_own(CLI::App& app, config::Configuration& configuration, std::optional<config::SourceKind> only)
+std::vector<std::string> fill_in_own(CLI::App& app, config::Configuration& configuration,
+                                     std::optional<config::SourceKind> only,
+                                     std::set<CLI::Option const*> const& consents)
 {
+    std::vector<std::string> ignored;
     for (auto* const option : settable_options(app)) {
         auto const& rivals = option->get_excludes();
         if (is_set(*option) || std::any_of(rivals.begin(), rivals.end(), [](auto* o) { return is_set(*o); })) {
             continue;
         }
         auto const found = configuration.command_option(path_of(app), key_of(*option));
-        if (found && (!only || found->kind == *only)) {
+        if (found && found->kind == config::SourceKind::file && consents.contains(option)) {
+            ignored.push_back(found->place);
+        } else if (found && (!only || found->kind == *only)) {
             give(*option, *found);
         } else if (!found && !only && option->get_required()) {
             throw Error(ExitCode::usage, option->get_name() + ": required but not given",
                         fmt::format("Add it, or set {}.", config::variable_name(path_of(app) + "." + key_of(*option))));
         }
     }
+    return ignored;
 }
 
 } // namespace
 
-void fill_in(CLI::App& root, config::Configuration& configuration)
+std::vector<std::string> fill_in(CLI::App& root, config::Configuration& configuration,
+                                 std::set<CLI::Option const*> const& consents)
 {
     for (auto* const app : chosen_commands(root)) {
         for (auto* const own : settable_options(*app)) {
@@ -380,10 +387,12 @@ void fill_in(CLI::App& root, config::Configuration& configuration)
             }
         }
     }
+    std::vector<std::string> ignored;
     for (auto* const app : chosen_commands(root)) {
-        fill_in_own(*app, configuration, config::SourceKind::environment); // silences rivals in files
-        fill_in_own(*app, configuration, std::nullopt);
+        fill_in_own(*app, configuration, config::SourceKind::environment, consents); // silences rivals in files
+        ignored.append_range(fill_in_own(*app, configuration, std::nullopt, consents));
     }
+    return ignored;
 }
 
 } // namespace rmqha::cmd

@@ -75,7 +75,9 @@ void parse(CLI::App& root, int argc, char const* const* argv);
 /// say for them, unless that would exclude an option given. A command's own option that is called like one of all
 /// commands (--format) takes what was typed for the latter before the command, but not what environment and files say
 /// for it. Throws Error: usage or config, naming the place; and when a required option is still missing.
-void fill_in(CLI::App& root, config::Configuration& configuration);
+/// No file gives one of the `consents`; returns the places that have tried to.
+std::vector<std::string> fill_in(CLI::App& root, config::Configuration& configuration,
+                                 std::set<CLI::Option const*> const& consents);
 
 /// What is wrong with the words typed, in our words: never repeats the value of an option it does not know.
 base::Error usage_error(CLI::App& root, CLI::ParseError const& error);

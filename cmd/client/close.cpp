@@ -1,3 +1,4 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/client/commands.hpp"
 #include "cmd/page/losses.hpp"
@@ -7,7 +8,6 @@
 #include "flow/phrases.hpp"
 #include "output/json.hpp"
 #include "output/wait_reporter.hpp"
-#include "safety/gate.hpp"
 #include "safety/observation.hpp"
 #include "session/management.hpp"
 
@@ -16,6 +16,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 namespace rmqha::cmd {
 
@@ -30,20 +31,11 @@ struct CloseOptions {
     bool force = false;
 };
 
-/// Warns of all that closing loses, and returns the losses. Throws Error(no) if there are any, unless forced.
-safety::Harms check_losses(Context& context, std::vector<flow::Client> const& clients, CloseOptions const& options)
+safety::Harms harms_of_closing(Context& context, std::vector<flow::Client> const& clients)
 {
     std::vector<flow::Connection> connections;
     std::ranges::transform(clients, std::back_inserter(connections), &flow::Client::connection);
-    auto losses = safety::Gate(context).announce(safety::deletions_by_closing(context, connections));
-    if (!options.force && !losses.empty()) {
-        bool const certain = std::ranges::any_of(losses, [](auto const& harm) { return harm.loss->certain; });
-        throw base::Error(
-            base::ExitCode::no,
-            fmt::format("closing {} delete messages; no connection was closed", certain ? "would" : "may"),
-            "Add --force to close them anyway.");
-    }
-    return losses;
+    return safety::deletions_by_closing(context, connections);
 }
 
 /// Returns those that are still open at the deadline.
@@ -147,7 +139,21 @@ base::ExitCode check_rights(Context& context, management::Whoami const& user, fl
     return base::ExitCode::partial;
 }
 
-base::ExitCode close_clients(Context& context, CloseOptions const& options)
+void keep_still_idle(Context& context, session::Management& api, flow::ClientChoice const& choice,
+                     std::vector<flow::Client>& clients)
+{
+    api.allow(context, k_close_time);
+    auto const still_idle = clients_to_close(context, api, choice);
+    auto const woken = std::erase_if(clients, [&](flow::Client const& one) {
+        return std::ranges::count(still_idle, one.connection.name,
+                                  [](auto const& other) { return other.connection.name; }) == 0;
+    });
+    if (woken > 0) {
+        context.console.note(fmt::format("no longer idle, or gone: {}", base::counted(woken, "connection")));
+    }
+}
+
+ExitStatus close_clients(Context& context, CloseOptions const& options)
 {
     auto choice = choice_of(context, options.choice);
     if (choice.empty()) {
@@ -171,39 +177,38 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
         context.console.answer(client_list(clients).table(context.console.layout()));
         context.console.flush();
     }
-    auto losses = check_losses(context, clients, options);
-    if (context.dry_run()) {
+    safety::Harms losses;
+    bool is_first = true;
+    auto const plan = [&] {
+        if (!std::exchange(is_first, false) && choice.idle_for) {
+            keep_still_idle(context, api, choice, clients);
+        }
+        auto const harms = harms_of_closing(context, clients);
+        losses = safety::losses_among(harms);
+        return ChangePlan{
+            .question = fmt::format("close {}, and requeue the unacknowledged messages", connections_text(clients)),
+            .harms = harms};
+    };
+    auto const preview = [&] {
         answer_closed(context, clients, {}, losses);
         return done;
-    }
-    if (!context.confirmed(
-            fmt::format("close {}, and requeue the unacknowledged messages", connections_text(clients)))) {
-        context.console.note("no connection was closed");
-        return base::ExitCode::no;
-    }
-    if (!context.assumes_yes() && choice.idle_for) {
+    };
+    auto const apply = [&] {
         api.allow(context, k_close_time);
-        auto const still_idle = clients_to_close(context, api, choice);
-        auto const woken = std::erase_if(clients, [&](flow::Client const& one) {
-            return std::ranges::count(still_idle, one.connection.name,
-                                      [](auto const& other) { return other.connection.name; }) == 0;
-        });
-        if (woken > 0) {
-            context.console.note(fmt::format("no longer idle, or gone: {}", base::counted(woken, "connection")));
+        auto const open = close_and_wait(context, api, clients);
+        answer_closed(context, clients, open, losses);
+        if (!open.empty()) {
+            throw base::Error(base::ExitCode::timeout,
+                              fmt::format("the broker still lists {}", flow::connection_text(open.front())),
+                              "The broker has accepted the request. Check again with `rmqha client list`.");
         }
-    }
-    if (!context.assumes_yes() && !options.force) { // messages may have arrived while the question stood
-        losses = check_losses(context, clients, options);
-    }
-    api.allow(context, k_close_time);
-    auto const open = close_and_wait(context, api, clients);
-    answer_closed(context, clients, open, losses);
-    if (!open.empty()) {
-        throw base::Error(base::ExitCode::timeout,
-                          fmt::format("the broker still lists {}", flow::connection_text(open.front())),
-                          "The broker has accepted the request. Check again with `rmqha client list`.");
-    }
-    return done;
+        return done;
+    };
+    return run_change(context, {.plan = plan,
+                                .preview = preview,
+                                .apply = apply,
+                                .declined = "no connection was closed",
+                                .accepts_harms = options.force});
 }
 
 } // namespace
@@ -213,8 +218,8 @@ void add_client_close(Command client)
     auto const options = std::make_shared<CloseOptions>();
     auto const command = client.add_command("close", "Close connections, so that their messages are redelivered");
     add_client_choice(command, options->choice, Effect::changes);
-    command.add_flag("--force", options->force,
-                     "close them even if that loses messages, as in exclusive or auto-delete queues");
+    add_accepted_losses(command);
+    command.add_flag("--force", options->force, "the same as --accept with all its keys").consent();
     command.add_if_exists("connection", &options->choice.if_exists);
     command.set_examples(
         {{"rmqha client close 10.0.0.5:41234", "one connection, after a question"},

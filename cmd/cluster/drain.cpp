@@ -1,3 +1,4 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/procedures.hpp"
@@ -148,38 +149,10 @@ bool is_seen_as(Context& context, BrokerAccess& access, std::string const& node,
                                [&](health::Node const& one) { return one.name == node && one.state == state; });
 }
 
-ExitCode drain_node(Context& context, DrainOptions const& options)
+ExitCode drain_and_report(Context& context, BrokerAccess& access, safety::Gate& gate, DrainOptions const& options)
 {
-    deadline_after_login(context, options.wait); // a person may take long to log in
-    auto const names = known_names(context);
-    BrokerAccess access(context, names, make_runner(context, names));
-    auto const node = known_node(context, names, options.node);
-    // Before the check, so that no other procedure can invalidate its answer.
-    auto const locks = context.dry_run() ? std::vector<base::FileLock>{} : lock_nodes(context);
-    safety::Gate gate(context);
-    safety::StopQuestion const step{.nodes = {node}, .disturbance = safety::Disturbance::drain};
-    auto const facts =
-        gate.complete(options.force ? access.brokers().ask() : require_stoppable(context, access, node), {step});
-    auto losses = gate.announce(safety::harms_of(facts, step));
-    warn_of_container(context, access, node,
-                      context.clock.now() + std::max<base::milliseconds>(options.wait, k_settling_time));
-    if (context.dry_run()) {
-        return show_step(context, access,
-                         {.node = node,
-                          .result = "drained",
-                          .effect = "would go into maintenance mode, and disconnect its clients",
-                          .argv = maintenance::drain_command(),
-                          .losses = losses});
-    }
-    require_own_nodes(context, access.runner());
+    auto const& node = options.node;
     auto& console = context.console;
-    // --force has always meant a drain without checks.
-    std::erase_if(losses, [&](auto const& harm) { return options.force && safety::is_unchecked(harm); });
-    if (!losses.empty() && !context.confirmed(safety::with_losses("drain " + node, losses))) {
-        console.note("the node was not drained");
-        return ExitCode::no;
-    }
-    gate.record(facts, step);
     // Only JSON reports it, so nobody else waits for the answer.
     bool const was_drained = !context.wants_table() && is_seen_as(context, access, node, health::NodeState::draining);
     auto const load = maintenance::drain(node, access.drain_world(drain_deadline(context, options)));
@@ -199,6 +172,42 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
                              {"losses", bystander_losses_json(gate.losses())},
                              {"changed", !was_drained}}));
     return load.gone() ? ExitCode::ok : ExitCode::partial;
+}
+
+ExitStatus drain_node(Context& context, DrainOptions const& options)
+{
+    deadline_after_login(context, options.wait); // a person may take long to log in
+    auto const names = known_names(context);
+    BrokerAccess access(context, names, make_runner(context, names));
+    auto const node = known_node(context, names, options.node);
+    // Before the check, so that no other procedure can invalidate its answer.
+    auto const locks = context.dry_run() ? std::vector<base::FileLock>{} : lock_nodes(context);
+    safety::Gate gate(context);
+    safety::StopQuestion const step{.nodes = {node}, .disturbance = safety::Disturbance::drain};
+    safety::StopFacts facts;
+    auto const plan = [&] {
+        facts =
+            gate.complete(options.force ? access.brokers().ask() : require_stoppable(context, access, node), {step});
+        return ChangePlan{.harms = safety::harms_of(facts, step)};
+    };
+    auto const preview = [&] {
+        return show_step(context, access,
+                         {.node = node,
+                          .result = "drained",
+                          .effect = "would go into maintenance mode, and disconnect its clients",
+                          .argv = maintenance::drain_command(),
+                          .losses = safety::losses_among(safety::harms_of(facts, step))});
+    };
+    warn_of_container(context, access, node,
+                      context.clock.now() + std::max<base::milliseconds>(options.wait, k_settling_time));
+    if (!context.dry_run()) {
+        require_own_nodes(context, access.runner());
+    }
+    auto const apply = [&] {
+        gate.record(facts, step);
+        return drain_and_report(context, access, gate, {.node = node, .wait = options.wait});
+    };
+    return run_change(context, {.plan = plan, .preview = preview, .apply = apply, .gate = &gate});
 }
 
 ExitCode revive_node(Context& context, DrainOptions const& options)
@@ -241,7 +250,8 @@ void add_cluster_drain(Command cluster)
     drain.add_text("node", options->node, "NODE", k_node).required();
     drain.add_duration("--wait", options->wait, "Longest wait until clients and leaders have left (default 2m)")
         .unused_if(has_deadline, "--deadline takes its place");
-    drain.add_flag("--force", options->force, "Do it even if the cluster cannot spare the node now");
+    drain.add_flag("--force", options->force, "Do it even if the cluster cannot spare the node now").consent();
+    add_accepted_losses(drain);
     drain.set_examples({{"rmqha cluster drain rabbit2", "exits 0 when its clients and leaders have left"}});
     drain.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, drain_node, options);
 
@@ -250,7 +260,7 @@ void add_cluster_drain(Command cluster)
     revive.add_text("node", options->node, "NODE", k_node).required();
     revive.add_duration("--wait", options->wait, "Longest wait until it accepts clients (default 2m)")
         .unused_if(has_deadline, "--deadline takes its place");
-    revive.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, revive_node, options);
+    revive.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, without_question(revive_node), options);
 }
 
 } // namespace rmqha::cmd

@@ -1,3 +1,4 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
@@ -78,12 +79,14 @@ base::ExitCode enable_feature_flags(Context& context, EnableFlagsOptions const& 
     auto const delayed = recover::contains(options.flags, maintenance::k_khepri_flag)
                              ? maintenance::count_delayed_messages(context)
                              : std::nullopt;
-    auto const agrees = [&](procedure::Step const& step) {
-        context.console.note(fmt::format("{} {}", step.reason, step.loss));
-        return context.confirmed("enable " + step.reason +
-                                 (step.reason == maintenance::k_khepri_flag && delayed
-                                      ? ", and lose " + topology::delayed_text(*delayed)
-                                      : ""));
+    auto const plan_of = [&](procedure::Step const& step) {
+        ChangePlan plan{.question = fmt::format("enable {}, which {}", step.reason, step.loss)};
+        if (step.reason == maintenance::k_khepri_flag && delayed) {
+            plan.question += ", and lose " + topology::delayed_text(*delayed);
+            plan.obstacles.push_back(
+                {"delayed-messages", "the move to Khepri deletes the messages in delayed exchanges"});
+        }
+        return plan;
     };
     FlagsReport report{.outcome = {}, .commands = {}, .dry_run = context.dry_run(), .named = !options.flags.empty()};
     if (delayed) {
@@ -93,7 +96,7 @@ base::ExitCode enable_feature_flags(Context& context, EnableFlagsOptions const& 
     }
     run_procedure(
         context,
-        {.runner = *runner, .journal = journal, .timeout = k_flags_time, .agrees = agrees, .dry_run = report.dry_run},
+        {.runner = *runner, .journal = journal, .timeout = k_flags_time, .plan_of = plan_of, .dry_run = report.dry_run},
         [&](procedure::World& world) {
             world.begins = [&](auto const& step) { context.console.note("enabling " + step.reason); };
             report.outcome = maintenance::enable_flags(names, options.flags, world);
@@ -116,8 +119,9 @@ void add_cluster_enable_flags(Command cluster)
         cluster.add_command("enable-flags", "Enable feature flags before or after an upgrade; this cannot be undone");
     sub.add_text("flag", options->flags, "[FLAG]",
                  "Feature flag; repeat for more (default: all stable flags except khepri_db)");
-    sub.set_examples({{"rmqha cluster enable-flags", "after an upgrade; this rules out a rollback"},
-                      {"rmqha cluster enable-flags khepri_db", "move the metadata store to Khepri; asks first"}});
+    add_accept(sub, {"delayed-messages"}, "let the move to Khepri delete the messages in delayed exchanges");
+    sub.set_examples({{"rmqha cluster enable-flags", "after an upgrade; asks first, since it rules out a rollback"},
+                      {"rmqha cluster enable-flags khepri_db", "move the metadata store to Khepri"}});
     sub.set_action({needs::k_hosts, Effect::changes, Scope::nodes}, enable_feature_flags, options);
 }
 

@@ -1,3 +1,4 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
@@ -103,10 +104,10 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
         add_settled_queues(context, facts, *settled);
         return facts;
     };
-    auto const agrees = [&](procedure::Step const& step) {
-        return context.confirmed(fmt::format("remove {} from its cluster, and lose {}", leaver, step.loss));
+    auto const plan_of = [&](procedure::Step const& step) {
+        return ChangePlan{.question = fmt::format("remove {} from its cluster, and lose {}", leaver, step.loss)};
     };
-    maintenance::StepCosts costs(context, maintenance::UncheckedQueues::are_a_loss);
+    maintenance::StepCosts costs(context, maintenance::UncheckedQueues::are_a_loss, context.accepted());
     procedure::Outcome outcome;
     std::optional<recover::Comparison> comparison;
     auto const leave = [&](procedure::World& world) {
@@ -122,7 +123,8 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
                   {.runner = *runner,
                    .journal = journal,
                    .timeout = k_forget_time,
-                   .agrees = agrees,
+                   .plan_of = plan_of,
+                   .may_lose_queues = options.force,
                    .subject = leaver,
                    .dry_run = plans,
                    .costs = &costs},
@@ -154,7 +156,9 @@ void add_cluster_forget(Command cluster)
     auto const sub = cluster.add_command("forget", "Remove a node from its cluster, and delete its data; asks first");
     sub.add_text("node", options->node, "NODE", "Node to remove: rabbit@rabbit4, or its host").required();
     sub.add_flag("--force", options->force,
-                 "Remove it even if queues lose their majority or their only replica, or delayed messages are lost");
+                 "Remove it even if queues lose their majority or their only replica, or delayed messages are lost")
+        .consent();
+    add_accepted_losses(sub, {k_lost_queues_key});
     add_emit(sub, options->emit);
     add_resume(sub, options->resume);
     sub.set_examples({{"rmqha cluster forget rabbit4 --dry-run", "what queues would lose, and the commands"},

@@ -1,3 +1,4 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/cluster_file.hpp"
@@ -18,6 +19,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <utility>
 
 namespace rmqha::cmd {
 namespace {
@@ -47,7 +49,8 @@ public:
 
     /// Shows the steps of `plan` in a dry run or with --emit, else the outcome of `apply`.
     struct Actions {
-        std::function<bool(procedure::Step const&)> agrees;
+        std::function<ChangePlan(procedure::Step const&)> plan_of;
+        bool may_lose_queues;
         std::function<std::vector<procedure::Decision>(procedure::World&)> plan;
         std::function<procedure::Outcome(procedure::World&)> apply;
     };
@@ -62,7 +65,8 @@ public:
                       {.runner = *m_runner,
                        .journal = m_journal,
                        .timeout = k_form_time,
-                       .agrees = actions.agrees,
+                       .plan_of = actions.plan_of,
+                       .may_lose_queues = actions.may_lose_queues,
                        .dry_run = plans},
                       [&](procedure::World& world) {
                           if (plans) {
@@ -161,10 +165,10 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
     }
     ClusterWork work(context, cluster.name, journal_for(context, "form", options));
     membership::JoinWanted const wanted{.discard_data = options.discard_data};
-    auto const agrees = [&](procedure::Step const& step) {
-        return context.confirmed(step.code == "configure"
-                                     ? fmt::format("restart {} to configure it, and lose {}", step.node, step.loss)
-                                     : fmt::format("{} {}, and lose {}", step.code, step.node, step.loss));
+    auto const plan_of = [](procedure::Step const& step) {
+        return ChangePlan{.question = step.code == "configure"
+                                          ? fmt::format("restart {} to configure it, and lose {}", step.node, step.loss)
+                                          : fmt::format("{} {}, and lose {}", step.code, step.node, step.loss)};
     };
     auto const plan = [&](procedure::World& world) {
         recover::QueueCheck check(world, {});
@@ -193,7 +197,7 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
         }
         return outcome;
     };
-    return work.run({.agrees = agrees, .plan = plan, .apply = apply},
+    return work.run({.plan_of = plan_of, .may_lose_queues = options.discard_data, .plan = plan, .apply = apply},
                     "formed of " + base::counted(cluster.nodes.size(), "node"), options.emit);
 }
 
@@ -208,12 +212,12 @@ ExitCode dissolve_cluster(Context& outer, FormOptions const& options)
     auto const nodes = file ? file->blueprint().nodes : known_names(context);
     auto const name = file ? file->blueprint().name : cluster_label(context.settings());
     ClusterWork work(context, name, journal_for(context, "dissolve", options));
-    bool agreed = false; // to all of it: each step loses the same
-    auto const agrees = [&](procedure::Step const& step) {
-        agreed = agreed || context.confirmed(fmt::format("dissolve cluster {}, and delete {}", name, step.loss));
-        return agreed;
+    bool is_asked = false; // about all of it: each step loses the same, and a "no" ends the run
+    auto const plan_of = [&](procedure::Step const& step) {
+        return ChangePlan{.question = std::exchange(is_asked, true) ? "" : "dissolve it, and delete " + step.loss};
     };
-    return work.run({.agrees = agrees,
+    return work.run({.plan_of = plan_of,
+                     .may_lose_queues = true,
                      .plan = [&](auto const& world) { return membership::plan_dissolve(nodes, world); },
                      .apply = [&](auto const& world) { return membership::dissolve(nodes, world); }},
                     "dissolved: its nodes are stopped and empty", options.emit);
@@ -227,7 +231,8 @@ void add_cluster_form(Command cluster)
     auto const form = cluster.add_command("form", "Form a cluster of nodes on your own hosts, as described in a file");
     form.add_text("file", options->file, "FILE", "Description of the cluster: nodes, plugins and settings (TOML)")
         .required();
-    form.add_flag("--discard-data", options->discard_data, "Delete the data of nodes that join; asks first");
+    form.add_flag("--discard-data", options->discard_data, "Delete the data of nodes that join; asks first").consent();
+    add_accept(form, {k_lost_queues_key}, "let a member without data lose the queues that only it had");
     add_emit(form, options->emit);
     add_resume(form, options->resume);
     form.set_examples(

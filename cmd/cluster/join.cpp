@@ -1,3 +1,4 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/rules.hpp"
 #include "cmd/cli/runner.hpp"
@@ -103,8 +104,8 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
                 MembersReport::Replicas{.wanted = queues::plan_replicas_on(queues_of(context, peer), joiner).size()});
         }
     };
-    auto const agrees = [&](procedure::Step const& step) {
-        return context.confirmed(fmt::format("delete {} on {}", step.loss, joiner));
+    auto const plan_of = [&](procedure::Step const& step) {
+        return ChangePlan{.question = fmt::format("delete {} on {}", step.loss, joiner)};
     };
     procedure::Outcome outcome;
     std::optional<recover::Comparison> comparison;
@@ -138,7 +139,8 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
                   {.runner = *runner,
                    .journal = journal,
                    .timeout = k_join_time,
-                   .agrees = agrees,
+                   .plan_of = plan_of,
+                   .may_lose_queues = options.discard_data,
                    .subject = joiner,
                    .dry_run = plans},
                   join);
@@ -174,9 +176,11 @@ void add_cluster_join(Command cluster)
     sub.add_text("node", options->node, "NODE", "Node to add: rabbit@rabbit4, or its host").required();
     sub.add_text("--to", options->to, "NODE", "Running member of the cluster").required();
     sub.add_flag("--discard-data", options->discard_data,
-                 "Delete the queues, users and vhosts of that node; asks first");
+                 "Delete the queues, users and vhosts of that node; asks first")
+        .consent();
     sub.add_flag("--no-replicas", options->no_replicas,
                  "Do not add members of quorum queues and streams on the new node");
+    add_accept(sub, {k_lost_queues_key}, "let a member without data lose the queues that only it had");
     add_emit(sub, options->emit);
     add_resume(sub, options->resume);
     sub.set_examples({{"rmqha cluster join rabbit4 --to rabbit1 --dry-run", "check both, and show the commands"},

@@ -1,5 +1,6 @@
 #include "cmd/cluster/local.hpp"
 
+#include "cmd/cli/change.hpp"
 #include "cmd/cli/lists.hpp"
 #include "cmd/cluster/file_view.hpp"
 #include "cmd/cluster/losses.hpp"
@@ -76,7 +77,7 @@ ExitCode down(Context& context, LocalOptions const& options)
     auto const names = local::cluster_names();
     // Scripts that clean up after themselves have no terminal, and know what they do.
     auto const losses = ::isatty(STDIN_FILENO) == 1 ? losses_of(context, names) : "";
-    if (!losses.empty() && !context.confirmed(fmt::format("remove {}", losses))) {
+    if (!losses.empty() && !agree_to_step(context, {.question = "remove " + losses}, "this host")) {
         context.console.note("nothing was removed");
         return ExitCode::no;
     }

@@ -14,8 +14,7 @@ public:
     base::Credentials const& credentials() override { return m_outer.credentials(); }
     output::Format format() const override { return m_outer.format(); }
     bool dry_run() const override { return m_outer.dry_run(); }
-    bool confirmed(std::string const& question) override { return m_outer.confirmed(question); }
-    bool assumes_yes() const override { return m_outer.assumes_yes(); }
+    Confirmation& confirmation() override { return m_outer.confirmation(); }
     bool is_typed(std::string const& option) const override { return m_outer.is_typed(option); }
     base::TimePoint deadline(base::milliseconds default_time) override { return m_outer.deadline(default_time); }
 

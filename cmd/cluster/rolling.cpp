@@ -1,3 +1,4 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
@@ -25,6 +26,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 namespace rmqha::cmd {
 namespace {
@@ -190,69 +192,20 @@ ExitCode answer_rolling(Context& context, RollingReport const& report)
     return report.stuck || blocked ? ExitCode::no : is_complete ? ExitCode::ok : ExitCode::partial;
 }
 
-ExitCode roll(Context& context, RollingOptions const& options)
+/// What roll() has found out.
+struct RollingRun {
+    BrokerAccess& access;
+    maintenance::Bystanders& bystanders;
+    procedure::Journal const& journal;
+    RollingWanted wanted;
+    std::optional<maintenance::Unfinished> unfinished;
+};
+
+ExitCode restart_nodes(Context& context, RollingOptions const& options, RollingRun run)
 {
-    RollingWanted wanted{.nodes = {}, .since = {}, .to = {}, .lag_max = options.lag_max};
-    deadline_after_login(context, k_rolling_time);
-    if (options.upgrades()) {
-        wanted.to = version_wanted(options.to);
-    }
-    auto const& settings = context.settings();
-    auto const journal = journal_of(context, options.upgrades() ? "rolling-upgrade" : "rolling-restart");
-    auto const unfinished = options.anew ? std::nullopt : maintenance::unfinished(journal, context.clock.wall());
-    if (options.resume && !unfinished) {
-        throw nothing_to_resume();
-    }
-    wanted.since = unfinished ? unfinished->since : context.clock.wall();
+    auto& [access, bystanders, journal, wanted, unfinished] = run;
     auto const before = unfinished.value_or(maintenance::Unfinished{});
-    auto const names = known_names(context);
-    BrokerAccess access(context, names, make_runner(context, names));
-    if (wanted.to) {
-        refuse_upgrade_of_pods(access.runner(), names.front(), options.to);
-        require_upgradable(context, options.check, *wanted.to, before.stopped);
-    }
-    wanted.nodes = nodes_to_restart(context, access, options);
     auto& console = context.console;
-    auto facts = access.brokers().ask();
-    fail_unless_reached(facts.snapshot);
-    require_all_members(facts, access.names());
-    auto const layout = zone_locator(context)(facts.snapshot);
-    if (!layout.unknown.empty()) {
-        console.warn(layout.unknown_text() + "; such nodes come last");
-    }
-    wanted.nodes = zones::zone_by_zone(wanted.nodes, layout);
-    maintenance::Bystanders bystanders(context, [&](auto const& question) { return context.confirmed(question); });
-    auto const stops = stops_of(facts.snapshot, wanted);
-    require_restartable(context, access.runner(), stops, context.dry_run() || !options.emit.empty());
-    facts = bystanders.gate().complete(std::move(facts), stops);
-    auto plan = planned(access, facts, wanted, options,
-                        inspect_containers(context, access.runner(), wanted.nodes, !options.emit.empty()));
-    for (auto& node : plan.plan) {
-        node.zone = layout.zone_of(node.node);
-    }
-    if (!options.emit.empty()) {
-        bystanders.gate().announce(safety::harms_of(facts, stops));
-        answer(context, script_for(access, plan, facts, options));
-        return ExitCode::ok;
-    }
-    if (context.dry_run()) {
-        return answer_rolling(context, plan);
-    }
-    for (auto const& node : plan.plan) {
-        if (node.unreplicated > 0) {
-            console.warn(fmt::format("{}: {}", node.node, unreplicated_text(node.unreplicated)));
-        }
-    }
-    if (unfinished) {
-        console.note(fmt::format("continuing the run that began at {}{}", base::format_time(unfinished->since),
-                                 options.upgrades() ? "" : "; --anew starts from the beginning"));
-    }
-    auto const action = fmt::format("{} {} of {}, one after the other", options.verb(),
-                                    base::counted(wanted.nodes.size(), "node"), cluster_label(settings));
-    if (!context.confirmed(safety::with_losses(action, bystanders.gate().announce(safety::harms_of(facts, stops))))) {
-        console.note("no node was stopped");
-        return ExitCode::no;
-    }
     std::function<void(std::string const&)> hook;
     if (!options.hook.command.empty()) {
         hook = [&](std::string const& node) { options.hook.run(context, node); };
@@ -264,7 +217,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
     auto const check_links = [&] { return maintenance::lost_link(links, maintenance::ask_for_links(context)); };
     std::optional<recover::Comparison> comparison;
     auto const restart = [&](procedure::World& world) {
-        recover::QueueCheck check(world, {.nodes = names, .resumes = unfinished.has_value()});
+        recover::QueueCheck check(world, {.nodes = access.names(), .resumes = unfinished.has_value()});
         if (!unfinished) {
             auto const status = maintenance::ask_for_links(context);
             links = status.counts;
@@ -316,6 +269,83 @@ ExitCode roll(Context& context, RollingOptions const& options)
     return answer_rolling(context, report);
 }
 
+ExitStatus roll(Context& context, RollingOptions const& options)
+{
+    RollingWanted wanted{.nodes = {}, .since = {}, .to = {}, .lag_max = options.lag_max};
+    deadline_after_login(context, k_rolling_time);
+    if (options.upgrades()) {
+        wanted.to = version_wanted(options.to);
+    }
+    auto const journal = journal_of(context, options.upgrades() ? "rolling-upgrade" : "rolling-restart");
+    auto const unfinished = options.anew ? std::nullopt : maintenance::unfinished(journal, context.clock.wall());
+    if (options.resume && !unfinished) {
+        throw nothing_to_resume();
+    }
+    wanted.since = unfinished ? unfinished->since : context.clock.wall();
+    auto const before = unfinished.value_or(maintenance::Unfinished{});
+    auto const names = known_names(context);
+    BrokerAccess access(context, names, make_runner(context, names));
+    if (wanted.to) {
+        refuse_upgrade_of_pods(access.runner(), names.front(), options.to);
+        require_upgradable(context, options.check, *wanted.to, before.stopped);
+    }
+    wanted.nodes = nodes_to_restart(context, access, options);
+    auto& console = context.console;
+    auto facts = access.brokers().ask();
+    fail_unless_reached(facts.snapshot);
+    require_all_members(facts, access.names());
+    auto const layout = zone_locator(context)(facts.snapshot);
+    if (!layout.unknown.empty()) {
+        console.warn(layout.unknown_text() + "; such nodes come last");
+    }
+    wanted.nodes = zones::zone_by_zone(wanted.nodes, layout);
+    maintenance::Bystanders bystanders(context, context.accepted());
+    auto const stops = stops_of(facts.snapshot, wanted);
+    auto const obstacles =
+        require_restartable(context, access.runner(), stops, context.dry_run() || !options.emit.empty());
+    facts = bystanders.gate().complete(std::move(facts), stops);
+    auto plan = planned(access, facts, wanted, options,
+                        inspect_containers(context, access.runner(), wanted.nodes, !options.emit.empty()));
+    for (auto& node : plan.plan) {
+        node.zone = layout.zone_of(node.node);
+    }
+    bool is_first = true;
+    auto const change_plan = [&] {
+        if (!std::exchange(is_first, false)) {
+            facts = bystanders.gate().complete(access.brokers().ask(), stops);
+        }
+        return ChangePlan{.question = fmt::format("{} {}, one after the other", options.verb(),
+                                                  base::counted(wanted.nodes.size(), "node")),
+                          .obstacles = obstacles,
+                          .harms = safety::harms_of(facts, stops)};
+    };
+    if (!options.emit.empty()) { // its reader decides
+        bystanders.gate().announce(safety::harms_of(facts, stops));
+        std::ranges::for_each(obstacles, [&](auto const& one) { console.warn(one.text); });
+        answer(context, script_for(access, plan, facts, options));
+        return ExitCode::ok;
+    }
+    for (auto const& node : plan.plan) {
+        if (node.unreplicated > 0 && !context.dry_run()) {
+            console.warn(fmt::format("{}: {}", node.node, unreplicated_text(node.unreplicated)));
+        }
+    }
+    if (unfinished && !context.dry_run()) {
+        console.note(fmt::format("continuing the run that began at {}{}", base::format_time(unfinished->since),
+                                 options.upgrades() ? "" : "; --anew starts from the beginning"));
+    }
+    return run_change(
+        context, {.plan = change_plan,
+                  .preview = [&] { return answer_rolling(context, plan); },
+                  .apply =
+                      [&] {
+                          return restart_nodes(context, options, {access, bystanders, journal, wanted, unfinished});
+                      },
+                  .declined = "no node was stopped",
+                  .gate = &bystanders.gate(),
+                  .has_own_keys = options.upgrades()});
+}
+
 void add_rolling_options(Command command, RollingOptions& options)
 {
     command.add_text("--only", options.only, "NODE", "Only this node; repeat for more");
@@ -337,6 +367,7 @@ void add_cluster_rolling(Command cluster)
     auto const restart = cluster.add_command(
         "rolling-restart", "Restart all nodes, one at a time, each only when the cluster can spare it");
     add_rolling_options(restart, *restarts);
+    add_accepted_losses(restart, {"data-directory"});
     auto const resume = add_resume(restart, restarts->resume);
     restart.add_flag("--anew", restarts->anew, "Also restart nodes that an unfinished rolling restart has already done")
         .excludes(resume);

@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <future>
+#include <map>
 
 namespace rmqha::cmd {
 namespace {
@@ -106,23 +107,24 @@ std::set<std::string> inspect_containers(Context& context, runner::Runner& runne
     return undrained;
 }
 
-void require_restartable(Context& context, runner::Runner& runner, std::vector<safety::StopQuestion> const& stops,
-                         bool is_plan)
+std::vector<topology::Obstacle> require_restartable(Context& context, runner::Runner& runner,
+                                                    std::vector<safety::StopQuestion> const& stops, bool is_plan)
 {
     auto const deadline = context.clock.now() + k_inspection_time;
-    std::vector<std::future<void>> checks;
+    std::map<std::string, std::future<std::string>> doubts;
     for (auto const& stop : stops) {
-        checks.push_back(std::async(std::launch::async, [&] {
-            auto const& node = *stop.nodes.begin();
-            if (auto const doubt = runner::require_restartable(runner, node, deadline, context.stop); !doubt.empty()) {
-                context.console.warn(
-                    fmt::format("{}: it is not known whether it will start with the same data: {}", node, doubt));
-            }
-        }));
+        auto const& node = *stop.nodes.begin();
+        doubts[node] = std::async(std::launch::async,
+                                  [&] { return runner::require_restartable(runner, node, deadline, context.stop); });
     }
-    for (auto& check : checks) {
+    std::vector<topology::Obstacle> obstacles;
+    for (auto& [node, answer] : doubts) {
         try {
-            check.get();
+            if (auto const doubt = answer.get(); !doubt.empty()) {
+                obstacles.push_back(
+                    {"data-directory",
+                     fmt::format("{}: it is not known whether it will start with the same data: {}", node, doubt)});
+            }
         } catch (Error const& error) {
             if (!is_plan || error.code() == ExitCode::no) {
                 throw;
@@ -130,6 +132,7 @@ void require_restartable(Context& context, runner::Runner& runner, std::vector<s
             context.console.warn(error.what());
         }
     }
+    return obstacles;
 }
 
 } // namespace rmqha::cmd

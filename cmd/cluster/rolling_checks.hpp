@@ -4,6 +4,7 @@
 
 #include "runner/runner.hpp"
 #include "safety/stop_answer.hpp"
+#include "topology/difference.hpp"
 
 #include <set>
 #include <string>
@@ -27,7 +28,8 @@ std::set<std::string> inspect_containers(Context& context, runner::Runner& runne
                                          std::vector<std::string> const& nodes, bool for_script);
 
 /// A plan is shown even if the hosts cannot be reached.
-void require_restartable(Context& context, runner::Runner& runner, std::vector<safety::StopQuestion> const& stops,
-                         bool is_plan);
+/// Returns an obstacle for each node of which it is not known whether it will start with the same data.
+std::vector<topology::Obstacle> require_restartable(Context& context, runner::Runner& runner,
+                                                    std::vector<safety::StopQuestion> const& stops, bool is_plan);
 
 } // namespace rmqha::cmd

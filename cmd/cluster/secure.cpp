@@ -1,3 +1,4 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/own_text.hpp"
 #include "cmd/cli/procedures.hpp"
@@ -17,7 +18,7 @@
 #include "membership/first_administrator.hpp"
 #include "output/json.hpp"
 #include "output/text.hpp"
-#include "safety/gate.hpp"
+#include "safety/observation.hpp"
 #include "setup/accounts.hpp"
 
 #include <fmt/format.h>
@@ -132,8 +133,43 @@ Error password_file_missing(setup::Account const& admin)
             "Write its password into this file, or choose another name with --admin. Nothing was changed."};
 }
 
+ChangePlan plan_of_deleting_guest(Context& context, session::Management& api)
+{
+    api.allow(context, setup::k_setup_time);
+    auto const connections = setup::get_usage(api).by_user;
+    auto const count = connections ? fmt::format("{}", connections->contains("guest") ? connections->at("guest") : 0)
+                                   : "an unknown number of";
+    return {.question = context.confirmation().is_applying()
+                            ? ""
+                            : fmt::format(R"(delete user "guest", who has {} connections)", count),
+            .harms =
+                safety::deletions_by_closing(context, {"guest"}, [](auto const& one) { return one.user == "guest"; })};
+}
+
+/// After the new users have been created.
+ExitCode retire_guest(Context& context, setup::Account const& admin, bool keeps_guest)
+{
+    bool guest_is_unusable = context.credentials().user != context.settings().user; // its successor has logged in
+    if (keeps_guest) {
+        context.console.note("user \"guest\" stays, because --admin or --monitor names it");
+    } else if (setup::delete_guest(context, admin)) {
+        if (context.wants_table()) {
+            context.console.answer_line("user \"guest\": deleted");
+        } else {
+            context.console.note("user \"guest\": deleted");
+        }
+        guest_is_unusable = true;
+    }
+    if (guest_is_unusable) {
+        replace_guest_login(context, admin);
+    }
+    base::Credentials const credentials{.user = admin.name, .password = admin.password};
+    session::Management checking(context, context.settings(), credentials, context.deadline(setup::k_setup_time));
+    return check_users(context, checking);
+}
+
 /// `there`: the users of the broker.
-ExitCode replace_guest(Context& context, SecureOptions const& options, std::vector<User> const& there)
+ExitStatus replace_guest(Context& context, SecureOptions const& options, std::vector<User> const& there)
 {
     session::Management api(context, setup::k_setup_time);
     bool const keeps_guest = options.admin == "guest" || options.monitor == "guest";
@@ -148,39 +184,27 @@ ExitCode replace_guest(Context& context, SecureOptions const& options, std::vect
     setup::PlanOptions const planning{.user =
                                           api.get(management::path::k_whoami, management::read_whoami, "login").name};
     auto const compared = setup::compare_setups(setup::desired_accounts(users, state), state, planning);
-    if (context.dry_run()) {
+    bool const deletes_guest = !keeps_guest && std::ranges::contains(there, "guest", &User::name);
+    auto const preview = [&] {
         std::vector<std::string> notes;
-        if (!keeps_guest && std::ranges::count(there, "guest", &User::name) > 0) {
+        if (deletes_guest) {
             notes.emplace_back("then, after a login as the new administrator, user \"guest\" is deleted");
         }
         answer_plan(context, compared, notes);
         return ExitCode::ok;
-    }
-    setup::save_new_passwords(context, users);
-    if (!compared.empty()) {
-        answer_done(context, compared, setup::carry_out(context, api, compared, state, planning));
-    }
-    bool guest_is_unusable = context.credentials().user != context.settings().user; // its successor has logged in
-    auto const confirm_deletion = [&](std::string const& question) {
-        return context.confirmed(safety::with_losses_of_closing(
-            context, question, {"guest"}, [](auto const& connection) { return connection.user == "guest"; }));
     };
-    if (keeps_guest) {
-        context.console.note("user \"guest\" stays, because --admin or --monitor names it");
-    } else if (setup::delete_guest(context, admin, confirm_deletion)) {
-        if (context.wants_table()) {
-            context.console.answer_line("user \"guest\": deleted");
-        } else {
-            context.console.note("user \"guest\": deleted");
+    auto const apply = [&] {
+        setup::save_new_passwords(context, users);
+        if (!compared.empty()) {
+            api.allow(context, setup::k_setup_time);
+            answer_done(context, compared, setup::carry_out(context, api, compared, state, planning));
         }
-        guest_is_unusable = true;
-    }
-    if (guest_is_unusable) {
-        replace_guest_login(context, admin);
-    }
-    base::Credentials const credentials{.user = admin.name, .password = admin.password};
-    session::Management checking(context, context.settings(), credentials, context.deadline(setup::k_setup_time));
-    return check_users(context, checking);
+        return retire_guest(context, admin, keeps_guest);
+    };
+    return run_change(context,
+                      {.plan = [&] { return deletes_guest ? plan_of_deleting_guest(context, api) : ChangePlan{}; },
+                       .preview = preview,
+                       .apply = apply});
 }
 
 class LoggedInContext final : public NestedContext {
@@ -235,7 +259,7 @@ ExitCode plan_first_administrator(Context& context, runner::Runner const& runner
 }
 
 /// `refusal`: of guest's login. It stands if the cluster already has another administrator.
-ExitCode secure_from_a_host(Context& context, SecureOptions const& options, Error const& refusal)
+ExitStatus secure_from_a_host(Context& context, SecureOptions const& options, Error const& refusal)
 {
     auto const names = known_names(context);
     auto const runner = make_runner(context, names);
@@ -249,18 +273,24 @@ ExitCode secure_from_a_host(Context& context, SecureOptions const& options, Erro
     }
     base::Credentials const login{.user = admin.name, .password = admin.password};
     auto const commands = membership::administrator_commands(users, login, node);
-    if (context.dry_run()) {
-        return plan_first_administrator(context, *runner, commands);
-    }
-    require_own_nodes(context, *runner);
-    context.console.note(fmt::format(R"(guest cannot log in from here: creating user "{}" on {})", admin.name, node));
-    setup::save_new_passwords(context, {admin});
-    procedure::run_commands(commands, {.runner = *runner, .clock = context.clock, .stop = context.stop}, context.stop);
-    LoggedInContext as_admin(context, login);
-    return replace_guest(as_admin, options, users_of_broker(as_admin));
+    auto const apply = [&] {
+        require_own_nodes(context, *runner);
+        context.console.note(
+            fmt::format(R"(guest cannot log in from here: creating user "{}" on {})", admin.name, node));
+        setup::save_new_passwords(context, {admin});
+        procedure::run_commands(commands, {.runner = *runner, .clock = context.clock, .stop = context.stop},
+                                context.stop);
+        LoggedInContext as_admin(context, login);
+        return replace_guest(as_admin, options, users_of_broker(as_admin));
+    };
+    bool const deletes_guest = options.monitor != "guest" && users.contains("guest");
+    return run_change(context,
+                      {.plan = [&] { return ChangePlan{.question = deletes_guest ? R"(delete user "guest")" : ""}; },
+                       .preview = [&] { return plan_first_administrator(context, *runner, commands); },
+                       .apply = apply});
 }
 
-ExitCode secure(Context& context, SecureOptions const& options)
+ExitStatus secure(Context& context, SecureOptions const& options)
 {
     if (options.check) {
         session::Management api(context, setup::k_setup_time);
@@ -300,6 +330,7 @@ void add_cluster_secure(Command cluster)
     auto const check =
         sub.add_flag("--check", options->check, "only report unsafe users, as monitor audit does").only_reads();
     sub.unused_if({"--admin", "--monitor", "--dir"}, with({check}), "--check creates no users");
+    add_accepted_losses(sub);
     sub.set_examples({{"rmqha cluster secure", "on a fresh cluster; deletes guest last"},
                       {"rmqha cluster secure --check", "exits 0 if there is nothing to report"}});
     sub.set_action({needs::k_hosts, Effect::changes, Scope::cluster}, secure, options);

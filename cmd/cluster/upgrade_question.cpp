@@ -78,8 +78,11 @@ void add_upgrade_options(Command command, UpgradeQuestion& question)
 {
     command.add_text("--conf", question.conf, "FILE",
                      "A node's rabbitmq.conf to check, if the nodes' hosts cannot be reached");
-    command.add_text("--accept", question.accepted, "KEY",
-                     "Vouch for a plugin, file or release that rmqha cannot check; repeat for more");
+    command
+        .add_text(
+            "--accept", question.accepted, "KEY",
+            "Vouch for a plugin, file or release that rmqha cannot check, or accept a loss by its key; repeat for more")
+        .consent();
 }
 
 UpgradeReport ask_for_upgrade(Context& context, UpgradeQuestion const& question)

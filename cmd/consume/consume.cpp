@@ -48,7 +48,6 @@ struct ConsumeOptions {
     std::vector<std::string> binding_keys;
     Where where;
     messaging::CommandOptions command;
-    Accepted accepted;
 };
 
 std::uint16_t prefetch_of(ConsumeOptions const& options)
@@ -183,13 +182,13 @@ base::ExitCode peek(Context& context, ConsumeOptions const& options)
     transfer::Browsing const browsing(facts, transfer::mark_path(context.settings(), consumed.queue));
     browsing.configure(consumed);
     auto const objections = browsing.objections();
-    topology::refuse(topology::unaccepted(objections, topology::Impact::change, options.accepted.keys()));
+    topology::refuse(topology::unaccepted(objections, topology::Impact::change, context.accepted()));
     for (auto const& one : objections) {
         if (one.key != transfer::Browsing::k_key) { // the safety copy reports what the limit drops
             context.console.warn(fmt::format("queue \"{}\": {}", consumed.queue, one.text));
         }
     }
-    transfer::SafetyCopy copy(context, facts, {.in_flight = consumed.count, .accepted = options.accepted.keys()});
+    transfer::SafetyCopy copy(context, facts, {.in_flight = consumed.count, .accepted = context.accepted()});
     copy.guard(consumed);
     std::int64_t most_returns = 0;
     sink.unread = {};
@@ -264,14 +263,7 @@ base::ExitCode watch_exchange(Context& context, ConsumeOptions const& options)
                              .text = plan.risk});
         }
     }
-    try {
-        if (!risks.empty() &&
-            !passes_gate(context, names.size() > 1 ? "watch the exchanges" : "watch the exchange", risks, {})) {
-            return base::ExitCode::no;
-        }
-    } catch (base::Error const& error) { // its hint is --dry-run, which consume lacks
-        throw base::Error(error.code(), error.what(), "Add --yes to go ahead.");
-    }
+    agree_to_step(context, {.differences = risks, .objections = risks});
     transfer::ExchangeTap tap(std::move(plans), std::move(selection), context);
     auto consumed = consuming(context, options);
     consumed.temporary = &tap;
@@ -347,7 +339,7 @@ void add_receiving_options(Command sub, ConsumeOptions& options, Option command,
                           .excludes(exchange)
                           .excludes(exchanges)
                           .excludes(command);
-    add_accept(sub, options.accepted).needs(peek);
+    add_accept(sub).unused_if(without({peek, exchange, exchanges}), "it is for --peek and --exchange");
     sub.add_text("--offset", options.offset, "OFFSET",
                  "where to start in a stream: first, last, next (default), an offset, an age such as 1h, or a time; "
                  "after a failover, reading resumes where it stopped")

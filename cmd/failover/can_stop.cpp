@@ -1,19 +1,20 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/environment_files.hpp"
-#include "base/broker_tool.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cli/zones.hpp"
 #include "cmd/failover/can_stop_page.hpp"
 #include "cmd/failover/commands.hpp"
+
+#include "base/broker_tool.hpp"
+#include "health/named_node.hpp"
+#include "health/snapshots.hpp"
+#include "health/unreached.hpp"
 #include "maintenance/brokers.hpp"
 #include "queues/listing.hpp"
 #include "safety/observation.hpp"
 #include "safety/zone_loss.hpp"
 #include "session/connection.hpp"
-
-#include "health/named_node.hpp"
-#include "health/snapshots.hpp"
-#include "health/unreached.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -108,9 +109,10 @@ std::vector<std::set<std::string>> chosen_nodes(health::Snapshot const& snapshot
 }
 
 void judge(CanStopReport& report, safety::StopFacts const& facts, zones::Layout const& layout,
-           CanStopOptions const& options)
+           CanStopOptions const& options, std::set<std::string> const& accepted)
 {
     auto question = options.question;
+    question.accepted_losses = accepted;
     question.ends_containers = true;
     report.answers.clear();
     for (auto const& nodes : chosen_nodes(facts.snapshot, layout, options)) {
@@ -153,13 +155,13 @@ ExitCode can_stop(Context& context, CanStopOptions const& options)
     }
     auto const half = std::chrono::floor<base::milliseconds>(collecting.deadline - context.clock.now()) / 2;
     safety::add_uses(context, facts, stops, {.timeout = half, .wait = std::min(half, safety::UseQuery{}.wait)});
-    judge(report, facts, layout, options);
+    judge(report, facts, layout, options, context.accepted());
     if (!facts.partition_handling && !facts.snapshot.running.empty() && has_runner(context) &&
         depends_on_partition_handling(report.survival, report.answers)) {
         facts.partition_handling = maintenance::ask_for_partition_handling(
             *make_runner(context, known_nodes(context).names), *facts.snapshot.running.begin(),
             context.deadline(k_can_stop_time), context.stop);
-        judge(report, facts, layout, options);
+        judge(report, facts, layout, options, context.accepted());
     }
     for (auto& one : report.answers) {
         health::make_typed(one.objections, report.reach);
@@ -183,7 +185,9 @@ void add_failover_can_stop(Command failover)
                      "node to stop: Erlang name, host, or host:port; several nodes are stopped together (default: each "
                      "node on its own)");
     command.add_text("--zone", options->zones, "ZONE", "check all nodes of this zone together; repeat for more");
-    command.add_flag("--strict", options->question.strict, "treat queues without replicas, and lost messages, as a reason not to stop");
+    command.add_flag("--strict", options->question.strict,
+                     "also treat queues without replicas as a reason not to stop");
+    add_accepted_losses(command);
     command.add_number("--replica-lag-max", options->question.lag_max, {.low = 0},
                        "log entries a member may lag behind its leader and still count (default 100000)");
     add_environment_option(command, options->environments);

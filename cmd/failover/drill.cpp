@@ -45,7 +45,6 @@ struct DrillOptions {
     bool no_mandatory = false;
     bool transient_messages = false;
     std::string report;
-    Accepted accepted;
 
     DrillOptions()
     {
@@ -218,46 +217,10 @@ void check_bystanders(Context& context, drill::Target& target, std::span<drill::
     }
 }
 
-base::ExitCode drill(Context& context, DrillOptions const& options)
+ExitCode run_rounds(Context& context, DrillOptions const& options, drill::Target& target,
+                    std::vector<drill::FaultKind> const& faults, DrillReport& report)
 {
-    check(options);
-    auto const faults = faults_of(context, options);
     auto const rounds = options.rounds.value_or(static_cast<int>(faults.size()));
-    auto targeting = options.target;
-    targeting.bystanders = {.accepted = options.accepted.keys(),
-                            .has_long_pause = options.round.hold > drill::k_longest_pause};
-    drill::Target target(context, targeting, runner_for_faults(context, faults));
-    auto const overview = session::Management(context, base::milliseconds::max())
-                              .get(management::path::k_overview, management::read_overview, "cluster");
-    DrillReport report{.cluster = overview.cluster_name,
-                       .queue_type = std::string(to_string(options.queue.type)),
-                       .confirms = !options.no_confirm,
-                       .rounds = {},
-                       .broken_limits = {}};
-    std::vector<std::string> names;
-    for (int i = 0; i < rounds; ++i) {
-        names.emplace_back(to_string(faults[static_cast<std::size_t>(i) % faults.size()]));
-    }
-    // These throw for an unknown zone or node, in a dry run too.
-    auto const zone = zone_nodes(context, options, target);
-    auto const node =
-        options.zone ? fmt::format("{} in zone {}", fmt::join(zone, " and "), *options.zone) : target.meant();
-    auto const used = std::span(faults).first(std::min(faults.size(), static_cast<std::size_t>(rounds)));
-    check_bystanders(context, target, used, zone);
-    if (context.dry_run()) {
-        context.console.answer_line(fmt::format("would break nodes of cluster {} ({}): {}", report.cluster,
-                                                options.zone ? node : options.target.on, fmt::join(names, ", ")));
-        return ExitCode::ok;
-    }
-    if (!may_break(context, text_of(DrillQuestion{.node = node,
-                                                  .cluster = report.cluster,
-                                                  .faults = {used.begin(), used.end()},
-                                                  .command = options.target.exec,
-                                                  .rounds = rounds,
-                                                  .hold = options.round.hold}))) {
-        context.console.note("no fault was injected");
-        return ExitCode::no;
-    }
     session::Management api(context,
                             base::k_never); // however long the drill is, and beyond the deadline, as mending may go
     try {
@@ -284,6 +247,51 @@ base::ExitCode drill(Context& context, DrillOptions const& options)
     }
     report.losses = target.bystanders().losses();
     return conclude(context, options, report, report.rounds.size());
+}
+
+ExitStatus drill(Context& context, DrillOptions const& options)
+{
+    check(options);
+    auto const faults = faults_of(context, options);
+    auto const rounds = options.rounds.value_or(static_cast<int>(faults.size()));
+    auto targeting = options.target;
+    targeting.bystanders = {.accepted = context.accepted(),
+                            .has_long_pause = options.round.hold > drill::k_longest_pause};
+    drill::Target target(context, targeting, runner_for_faults(context, faults));
+    auto const overview = session::Management(context, base::milliseconds::max())
+                              .get(management::path::k_overview, management::read_overview, "cluster");
+    DrillReport report{.cluster = overview.cluster_name,
+                       .queue_type = std::string(to_string(options.queue.type)),
+                       .confirms = !options.no_confirm,
+                       .rounds = {},
+                       .broken_limits = {}};
+    std::vector<std::string> names;
+    for (int i = 0; i < rounds; ++i) {
+        names.emplace_back(to_string(faults[static_cast<std::size_t>(i) % faults.size()]));
+    }
+    // These throw for an unknown zone or node, in a dry run too.
+    auto const zone = zone_nodes(context, options, target);
+    auto const node =
+        options.zone ? fmt::format("{} in zone {}", fmt::join(zone, " and "), *options.zone) : target.meant();
+    auto const used = std::span(faults).first(std::min(faults.size(), static_cast<std::size_t>(rounds)));
+    auto const plan = [&] {
+        check_bystanders(context, target, used, zone);
+        return ChangePlan{.question =
+                              breaking_question(context, text_of(DrillQuestion{.node = node,
+                                                                               .faults = {used.begin(), used.end()},
+                                                                               .command = options.target.exec,
+                                                                               .rounds = rounds,
+                                                                               .hold = options.round.hold}))};
+    };
+    auto const preview = [&] {
+        context.console.answer_line(fmt::format("would break nodes of cluster {} ({}): {}", report.cluster,
+                                                options.zone ? node : options.target.on, fmt::join(names, ", ")));
+        return ExitCode::ok;
+    };
+    return run_change(context, {.plan = plan,
+                                .preview = preview,
+                                .apply = [&] { return run_rounds(context, options, target, faults, report); },
+                                .declined = "no fault was injected"});
 }
 
 /// Returns --no-confirm.
@@ -344,7 +352,7 @@ void add_failover_drill(Command failover)
     sub.add_number("--max-lost", options->limits.lost, {.low = 0}, "fail if more messages are lost (default 0)");
     sub.add_number("--max-duplicates", options->limits.duplicates, {.low = 0},
                    "fail if more messages arrive more than once");
-    add_accepted_losses(sub, options->accepted);
+    add_accepted_losses(sub);
     sub.add_text("--report", options->report, "HTML", "write a report with timelines to this HTML file");
     sub.set_examples(
         {{"rmqha failover drill", "kill the node that leads a quorum queue in the local cluster"},

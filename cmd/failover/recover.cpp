@@ -1,3 +1,4 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
@@ -198,12 +199,13 @@ ExitCode recover_nodes(Context& context, RecoverOptions const& options)
     auto const runner = make_runner(context, known.names);
     auto const journal = journal_of(context, "recovery");
     auto code = ExitCode::ok;
-    maintenance::StepCosts costs(context, maintenance::UncheckedQueues::are_a_warning);
+    maintenance::StepCosts costs(context, maintenance::UncheckedQueues::are_a_warning, context.accepted());
     run_procedure(context,
                   {.runner = *runner,
                    .journal = journal,
                    .timeout = k_recover_time,
-                   .agrees = [&](procedure::Step const& step) { return context.confirmed(question_of(step)); },
+                   .plan_of = [](procedure::Step const& step) { return ChangePlan{.question = question_of(step)}; },
+                   .may_lose_queues = options.replace || options.force_boot || !options.lost.empty(),
                    .dry_run = context.dry_run(),
                    .costs = &costs},
                   [&](procedure::World const& world) {
@@ -226,16 +228,20 @@ void add_failover_recover(Command failover)
         .excludes(node);
     sub.add_flag("--force-boot", options->force_boot,
                  "if the nodes that stopped last do not come back, start without them and lose what only they had")
+        .consent()
         .excludes(node);
     sub.add_text("--lost", options->lost, "NODE...",
                  "go on without these nodes, which are lost for good, even if they were the majority")
+        .consent()
         .excludes(node);
-    sub.add_flag("--replace", options->replace, "bring NODE back empty, as a new member; its data directory is kept");
+    sub.add_flag("--replace", options->replace, "bring NODE back empty, as a new member; its data directory is kept")
+        .consent();
     sub.add_flag("--no-backup", options->no_backup, "with --lost: do not copy the survivors' data directories first");
     sub.add_flag("--no-rebalance", options->no_rebalance, "do not rebalance queue leaders");
+    add_accepted_losses(sub, {k_lost_queues_key});
     sub.set_examples(
         {{"rmqha failover recover rabbit2 --dry-run", "show the steps as commands that you can run"},
-         {"rmqha failover recover rabbit2 --yes", "do not ask, even before data is lost"},
+         {"rmqha failover recover rabbit2 --yes", "do not ask; a step that loses queues also needs --accept"},
          {"rmqha failover recover --cluster", "after a power failure"},
          {"rmqha failover recover --lost rabbit2 rabbit3 --dry-run", "two hosts are gone: what would be lost"}});
     sub.unused_if({"--force-boot", "--no-rebalance"},

@@ -1,4 +1,5 @@
 #include "cmd/cli/alerts.hpp"
+#include "cmd/cli/change.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/failover/commands.hpp"
 
@@ -89,7 +90,7 @@ void add_failover_run(Command failover)
     sub.option("--catch-up")
         .unused_if(both(with({sub.option("--no-wait-for-replicas")}), with({sub.option("--no-rebalance")})),
                    "nothing is left to wait for");
-    sub.set_action({needs::k_service | Need::json, Effect::changes, Scope::nodes}, run, options);
+    sub.set_action({needs::k_service | Need::json, Effect::changes, Scope::nodes}, without_question(run), options);
 }
 
 } // namespace rmqha::cmd

@@ -45,7 +45,7 @@ public:
     base::TimePoint deadline(base::milliseconds /*default_time*/) override { return m_deadline; }
     output::Format format() const override { return m_whole.format(); }
     bool dry_run() const override { return m_whole.dry_run(); }
-    bool confirmed(std::string const& question) override { return m_whole.confirmed(question); }
+    Confirmation& confirmation() override { return m_whole.confirmation(); }
 
 private:
     Context& m_whole;

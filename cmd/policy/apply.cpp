@@ -44,6 +44,7 @@ ExitCode plan(Context& context, ApplyOptions const& options)
     auto const state = read_policy_file(context, options.file);
     session::Management api(context, policy::k_policy_time);
     auto const compared = compare_policies(context, api, options.file, state);
+    warn_of_messages_hit(context, compared.consequences.differences);
     show_comparison(context, compared);
     return compared.is_partial() ? ExitCode::partial : compared.plan.empty() ? ExitCode::ok : ExitCode::no;
 }
@@ -136,41 +137,49 @@ std::string deletions_text(policy::Plan const& plan)
     return names.empty() ? "" : fmt::format("delete {}", fmt::join(names, ", "));
 }
 
-ExitCode apply(Context& context, ApplyOptions const& options)
+ExitStatus apply(Context& context, ApplyOptions const& options)
 {
     auto const state = read_policy_file(context, options.file);
     auto const time = options.wait ? k_wait_time : policy::k_policy_time;
     session::Management api(context, time);
-    auto const compared = compare_policies(context, api, options.file, state);
+    auto compared = compare_policies(context, api, options.file, state);
     auto const done = compared.is_partial() ? ExitCode::partial : ExitCode::ok;
-    if (context.dry_run() || compared.plan.empty()) {
+    auto const preview = [&] {
         show_comparison(context, compared);
         return compared.consequences.obstacles.empty() ? done : ExitCode::no;
+    };
+    if (compared.plan.empty()) {
+        return preview();
     }
-    if (auto const obstacle = compared.rights.obstacle(policy::PolicyKind::policy); !obstacle.empty()) {
+    if (auto const obstacle = compared.rights.obstacle(policy::PolicyKind::policy);
+        !obstacle.empty() && !context.dry_run()) {
         throw Error(ExitCode::denied, obstacle, "Nothing was changed. `rmqha policy plan` shows what differs.");
     }
-    if (!is_agreed(context, deletions_text(compared.plan), compared.consequences)) {
-        context.console.note("nothing changed");
-        return ExitCode::no;
-    }
-    api.allow(context, time); // the time the answer took does not count
-    refuse_if_changed(api, compared);
-    auto const rollback = rollback_path(context, options);
-    policy::write_rollback(rollback, {.policies = compared.kept, .vhosts = compared.desired.vhosts});
-    auto const undo = undo_hint(context, rollback);
-    policy::carry_out_all(context, api, compared.plan.changes,
-                          {.go_on = options.rollback.empty()
-                                        ? "Run the same command again for the rest."
-                                        : "Run the same command again for the rest, with another file for --rollback.",
-                           .undo = undo});
-    tell(context, compared, rollback);
-    context.console.note(undo);
-    if (options.wait) {
-        api.allow(context, k_wait_time);
-        wait_for_queues(context, api, compared.plan);
-    }
-    return done;
+    auto const recompute = [&] { return consequences_of(context, api, compared.plan.changes, options.file.consent); };
+    auto const act = [&] {
+        api.allow(context, time); // the time the answer took does not count
+        refuse_if_changed(api, compared);
+        auto const rollback = rollback_path(context, options);
+        policy::write_rollback(rollback, {.policies = compared.kept, .vhosts = compared.desired.vhosts});
+        auto const undo = undo_hint(context, rollback);
+        policy::carry_out_all(
+            context, api, compared.plan.changes,
+            {.go_on = options.rollback.empty()
+                          ? "Run the same command again for the rest."
+                          : "Run the same command again for the rest, with another file for --rollback.",
+             .undo = undo});
+        tell(context, compared, rollback);
+        context.console.note(undo);
+        if (options.wait) {
+            api.allow(context, k_wait_time);
+            wait_for_queues(context, api, compared.plan);
+        }
+        return done;
+    };
+    return run_change(context,
+                      {.plan = policy_planner(context, deletions_text(compared.plan), compared.consequences, recompute),
+                       .preview = preview,
+                       .apply = act});
 }
 
 void add_file_options(Command sub, PolicyFileOptions& options)
@@ -183,7 +192,7 @@ void add_file_options(Command sub, PolicyFileOptions& options)
     sub.add_flag("--allow-unknown", options.consent.allow_unknown,
                  "accept keys that rmqha does not know, such as those of plugins");
     add_vhost_limit(sub, options.vhosts, "use only what the file says of this vhost");
-    add_accept(sub, options.consent.accepted);
+    add_accept(sub);
 }
 
 } // namespace

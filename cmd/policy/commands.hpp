@@ -25,7 +25,7 @@ void add_policy_set_ha(Command policy);
 inline constexpr char const* k_unknown_key_hint = "Add --allow-unknown for keys of plugins.";
 
 /// Makes the policy so, unless it is, and tells it, with what that replaced; with --dry-run shows what it would do.
-base::ExitCode put_policy(Context& context, session::Management& api, policy::Policy const& wanted,
-                          PolicyConsent const& consent);
+ExitStatus put_policy(Context& context, session::Management& api, policy::Policy const& wanted,
+                      PolicyConsent const& consent);
 
 } // namespace rmqha::cmd

@@ -173,7 +173,6 @@ void refuse_if_changed(session::Management& api, PolicyComparison const& compare
 void show_comparison(Context& context, PolicyComparison const& compared)
 {
     auto& console = context.console;
-    warn_of_messages_hit(context, compared.consequences.differences);
     if (!context.wants_table()) {
         auto json = output::document();
         json.update(preview_json(compared.plan, compared.consequences));

@@ -18,6 +18,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace rmqha::cmd {
 
@@ -36,16 +37,6 @@ void accept_unknown_keys(std::set<std::string>& accepted, std::vector<policy::Po
     }
 }
 
-/// The action, and the messages that go at once. Empty without either.
-std::string question_of(std::string const& action, PolicyConsequences const& consequences)
-{
-    std::vector<std::string> parts{
-        action, consequences.known ? policy::losses_text(consequences.losses)
-                                   : "possibly drop messages, because the contents of the queues are not known"};
-    std::erase(parts, "");
-    return fmt::format("{}", fmt::join(parts, " and "));
-}
-
 } // namespace
 
 PolicyConsequences consequences_of(Context& context, session::Management& api,
@@ -56,7 +47,7 @@ PolicyConsequences consequences_of(Context& context, session::Management& api,
         vhosts.insert(policy::subject(change).vhost);
     }
     PolicyConsequences found;
-    auto accepted = consent.accepted.keys();
+    auto accepted = context.accepted();
     std::vector<policy::Loss> limits;
     for (auto const& vhost : vhosts) {
         api.allow(context, policy::k_policy_time);
@@ -71,9 +62,10 @@ PolicyConsequences consequences_of(Context& context, session::Management& api,
             accept_unknown_keys(accepted, policy::applied({}, changes));
         }
     }
-    found.obstacles = topology::unaccepted_unknowns(found.differences, accepted);
+    auto const is_stated = [&](topology::Difference const& one) { return topology::is_stated_by(changes, one); };
+    found.obstacles = topology::unaccepted(topology::objections_among(found.differences, is_stated),
+                                           topology::Impact::unknown, accepted);
     found.losses = topology::count_losses(context, api, limits);
-    found.limits = std::move(limits);
     return found;
 }
 
@@ -91,22 +83,24 @@ nlohmann::ordered_json preview_json(policy::Plan plan, PolicyConsequences const&
     return json;
 }
 
-bool is_agreed(Context& context, std::string const& action, PolicyConsequences const& consequences)
+std::function<ChangePlan()> policy_planner(Context& context, std::string action, PolicyConsequences& consequences,
+                                           std::function<PolicyConsequences()> recompute)
 {
-    auto const question = question_of(action, consequences);
-    if (!passes_gate(context, question, consequences.differences, consequences.obstacles)) {
-        return false;
-    }
-    if (!question.empty() && !context.assumes_yes() && !consequences.limits.empty()) {
-        session::Management api(context, policy::k_policy_time);
-        policy::require_agreed(topology::count_losses(context, api, consequences.limits), consequences.losses);
-    }
-    return true;
-}
-
-bool is_agreed(Context& context, std::string const& action, std::vector<policy::Loss> const& losses)
-{
-    return is_agreed(context, action, PolicyConsequences{.losses = losses});
+    return [&, action = std::move(action), recompute = std::move(recompute), is_first = true]() mutable {
+        if (!std::exchange(is_first, false)) {
+            auto now = recompute();
+            policy::require_agreed(now.losses, consequences.losses);
+            consequences = std::move(now);
+        }
+        std::vector<std::string> parts{action, policy::losses_text(consequences.losses)};
+        std::erase(parts, "");
+        auto plan = plan_with_waiting(context, fmt::format("{}", fmt::join(parts, " and ")), consequences.differences,
+                                      consequences.obstacles);
+        if (!consequences.why_unknown.empty()) {
+            plan.obstacles.push_back(unchecked_effect(consequences.why_unknown));
+        }
+        return plan;
+    };
 }
 
 } // namespace rmqha::cmd

@@ -15,18 +15,15 @@ namespace rmqha::cmd {
 
 // What changes of policies do to messages, and the question whether to go ahead.
 
-/// What the user has accepted beforehand.
 struct PolicyConsent {
-    Accepted accepted;
     bool allow_unknown = false;
 };
 
 struct PolicyConsequences {
     std::vector<topology::Difference> differences{};
-    std::vector<topology::Difference> obstacles{}; ///< those that are unknown, and not accepted
+    std::vector<topology::Difference> obstacles{}; ///< those that need --accept, and lack it
     std::vector<policy::Loss> losses{};            ///< of the messages that the queues hold now
-    bool known = true;                             ///< false: the broker did not say in time
-    std::vector<policy::Loss> limits{};            ///< from which the losses were counted
+    std::string why_unknown{};                     ///< empty if the broker has reported them in time
 };
 
 /// Of these changes, made in this order. Throws what session::Management throws.
@@ -37,8 +34,10 @@ PolicyConsequences consequences_of(Context& context, session::Management& api,
 std::string preview_page(policy::Plan plan, PolicyConsequences const& consequences, output::Layout const& layout);
 nlohmann::ordered_json preview_json(policy::Plan plan, PolicyConsequences const& consequences);
 
-/// passes_gate(), with the messages that limits drop at once. Throws Error(no) if these have become more meanwhile.
-bool is_agreed(Context& context, std::string const& action, PolicyConsequences const& consequences);
-bool is_agreed(Context& context, std::string const& action, std::vector<policy::Loss> const& losses);
+/// For run_change(). Its first call judges `consequences`; a later one replaces them by what `recompute` gives, and
+/// throws Error(no) if limits would drop more messages at once than was agreed to. `action` is empty unless policies
+/// are deleted.
+std::function<ChangePlan()> policy_planner(Context& context, std::string action, PolicyConsequences& consequences,
+                                           std::function<PolicyConsequences()> recompute);
 
 } // namespace rmqha::cmd

@@ -170,10 +170,9 @@ void tell(Context& context, policy::Change const& change, char const* outcome,
 }
 
 ExitCode show_preview(Context& context, session::Management& api, policy::Change const& change,
-                      PolicyConsent const& consent)
+                      PolicyConsequences const& consequences)
 {
     auto const plan = policy::preview(context, api, change);
-    auto const consequences = consequences_of(context, api, plan.changes, consent);
     if (context.wants_table()) {
         context.console.answer(preview_page(plan, consequences, context.console.layout()));
     } else {
@@ -181,11 +180,10 @@ ExitCode show_preview(Context& context, session::Management& api, policy::Change
         json.update(preview_json(plan, consequences));
         answer_json(context, with_changed(context, json, false));
     }
-    warn_of_messages_hit(context, consequences.differences);
     return consequences.obstacles.empty() ? ExitCode::ok : ExitCode::no;
 }
 
-/// One policy can be changed while a node hangs and queues cannot be listed: the question then says so.
+/// One policy can be changed while a node hangs and queues cannot be listed: that needs --accept.
 PolicyConsequences consequences_if_known(Context& context, session::Management& api, policy::Change const& change,
                                          PolicyConsent const& consent)
 {
@@ -195,12 +193,10 @@ PolicyConsequences consequences_if_known(Context& context, session::Management& 
         if (error.code() != ExitCode::timeout && error.code() != ExitCode::unavailable) {
             throw;
         }
-        context.console.warn(error.what());
-        return {.known = false};
+        return {.why_unknown = error.what()};
     }
 }
 
-/// A patch is refused if the policy has changed since it was read.
 void require_right_for(Context& context, policy::Change const& change)
 {
     bool const is_own = subject(change).kind == policy::PolicyKind::policy;
@@ -208,44 +204,59 @@ void require_right_for(Context& context, policy::Change const& change)
                          is_own ? "policymaker" : "administrator");
 }
 
-ExitCode change_policy(Context& context, session::Management& api, policy::Change const& change,
-                       SetOptions const& options)
+/// `apply` gets the consequences.
+ExitStatus run_policy_change(Context& context, session::Management& api, policy::Change const& change,
+                             PolicyConsent const& consent, std::function<void(PolicyConsequences const&)> const& apply)
+{
+    if (!context.dry_run()) {
+        require_right_for(context, change);
+    }
+    bool const deletes = change.kind == ChangeKind::remove;
+    auto const compute = [&] { return consequences_if_known(context, api, change, consent); };
+    auto consequences = compute();
+    return run_change(context,
+                      {.plan = policy_planner(context, deletes ? "delete " + policy::title_of(change.before) : "",
+                                              consequences, compute),
+                       .preview = [&] { return show_preview(context, api, change, consequences); },
+                       .apply =
+                           [&] {
+                               api.allow(context, policy::k_policy_time); // the time the answer took does not count
+                               apply(consequences);
+                               return ExitCode::ok;
+                           },
+                       .declined = deletes ? "nothing deleted" : "nothing changed"});
+}
+
+/// A patch is refused if the policy has changed since it was read.
+ExitStatus change_policy(Context& context, session::Management& api, policy::Change const& change,
+                         SetOptions const& options)
 {
     bool const exists = change.kind == ChangeKind::change;
     if (exists && policy::same_content(change.before, change.after)) {
         tell(context, change, "unchanged");
         return ExitCode::ok;
     }
-    if (context.dry_run()) {
-        return show_preview(context, api, change, options.consent);
-    }
-    require_right_for(context, change);
-    auto const consequences = consequences_if_known(context, api, change, options.consent);
-    if (!is_agreed(context, "", consequences)) {
-        context.console.note("nothing changed");
-        return ExitCode::no;
-    }
-    api.allow(context, policy::k_policy_time); // the time the answer took does not count
-    if (options.is_patch()) {
-        auto const now = policy::get_policy(api, change.after);
-        if (now.has_value() != exists || (now && !policy::same_content(*now, change.before))) {
-            throw Error(ExitCode::no, policy::title_of(change.after) + ": somebody else has changed it meanwhile",
-                        "Nothing was changed. Run the command again.");
+    return run_policy_change(context, api, change, options.consent, [&](PolicyConsequences const& consequences) {
+        if (options.is_patch()) {
+            auto const now = policy::get_policy(api, change.after);
+            if (now.has_value() != exists || (now && !policy::same_content(*now, change.before))) {
+                throw Error(ExitCode::no, policy::title_of(change.after) + ": somebody else has changed it meanwhile",
+                            "Nothing was changed. Run the command again.");
+            }
         }
-    }
-    carry_out(api, change);
-    tell(context, change, exists ? "changed" : "made", consequences);
-    if (exists) {
-        auto undo = set_command(change.before);
-        auto const cluster = context.configuration().cluster_flags();
-        undo.insert(undo.end(), cluster.begin(), cluster.end());
-        auto const differences = differences_text(change.before, change.after);
-        context.console.note(options.is_patch() ? "difference: " + differences
-                                                : fmt::format("{} was replaced completely: {}",
-                                                              policy::title_of(change.after), differences));
-        context.console.note("To restore the previous one: " + base::shell_line(undo));
-    }
-    return ExitCode::ok;
+        carry_out(api, change);
+        tell(context, change, exists ? "changed" : "made", consequences);
+        if (exists) {
+            auto undo = set_command(change.before);
+            auto const cluster = context.configuration().cluster_flags();
+            undo.insert(undo.end(), cluster.begin(), cluster.end());
+            auto const differences = differences_text(change.before, change.after);
+            context.console.note(options.is_patch() ? "difference: " + differences
+                                                    : fmt::format("{} was replaced completely: {}",
+                                                                  policy::title_of(change.after), differences));
+            context.console.note("To restore the previous one: " + base::shell_line(undo));
+        }
+    });
 }
 
 policy::Change change_from(std::optional<Policy> const& there, Policy const& wanted)
@@ -253,7 +264,7 @@ policy::Change change_from(std::optional<Policy> const& there, Policy const& wan
     return {.kind = there ? ChangeKind::change : ChangeKind::make, .before = there.value_or(Policy{}), .after = wanted};
 }
 
-ExitCode set(Context& context, SetOptions const& options)
+ExitStatus set(Context& context, SetOptions const& options)
 {
     check_pattern(options);
     auto const named = named_policy(context, options);
@@ -276,28 +287,19 @@ ExitCode set(Context& context, SetOptions const& options)
                          options);
 }
 
-ExitCode remove(Context& context, SetOptions const& options)
+ExitStatus remove(Context& context, SetOptions const& options)
 {
     auto const wanted = named_policy(context, options);
-    std::optional<session::Management> api(std::in_place, context, policy::k_policy_time);
-    auto const there = policy::get_policy(*api, wanted);
+    session::Management api(context, policy::k_policy_time);
+    auto const there = policy::get_policy(api, wanted);
     if (!there) {
         throw base::NotFound(ExitCode::no, policy::title_of(wanted) + ": no such policy", "See `rmqha policy list`.");
     }
     policy::Change const change{.kind = ChangeKind::remove, .before = *there, .after = {}};
-    if (context.dry_run()) {
-        return show_preview(context, *api, change, options.consent);
-    }
-    require_right_for(context, change);
-    auto const consequences = consequences_if_known(context, *api, change, options.consent);
-    if (!is_agreed(context, fmt::format("delete {}", policy::title_of(*there)), consequences)) {
-        context.console.note("nothing deleted");
-        return ExitCode::no;
-    }
-    api.emplace(context, policy::k_policy_time); // the time the answer took does not count
-    carry_out(*api, change);
-    tell(context, change, "deleted", consequences);
-    return ExitCode::ok;
+    return run_policy_change(context, api, change, options.consent, [&](PolicyConsequences const& consequences) {
+        carry_out(api, change);
+        tell(context, change, "deleted", consequences);
+    });
 }
 
 void add_delete(Command policy)
@@ -307,7 +309,7 @@ void add_delete(Command policy)
     sub.add_text("name", options->name, "NAME", "name of the policy").required();
     sub.add_flag("--operator", options->operators, "delete an operator policy");
     sub.add_if_exists("policy");
-    add_accept(sub, options->consent.accepted);
+    add_accept(sub);
     sub.set_examples({{"rmqha policy delete old --dry-run", "show which queues would change, and how"},
                       {"rmqha policy delete old --yes", "do not ask, for scripts"}});
     sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, remove, options);
@@ -315,7 +317,7 @@ void add_delete(Command policy)
 
 } // namespace
 
-ExitCode put_policy(Context& context, session::Management& api, Policy const& wanted, PolicyConsent const& consent)
+ExitStatus put_policy(Context& context, session::Management& api, Policy const& wanted, PolicyConsent const& consent)
 {
     SetOptions options;
     options.consent = consent;
@@ -345,7 +347,7 @@ void add_policy_set(Command policy)
     sub.add_flag("--operator", options->operators, "create an operator policy: limits that no policy can exceed");
     sub.add_flag("--allow-unknown", options->consent.allow_unknown,
                  "accept keys that rmqha does not know, such as those of plugins");
-    add_accept(sub, options->consent.accepted);
+    add_accept(sub);
     sub.add_check([sub, options](Context& /*context*/) {
         for (auto const& stray : stray_words(sub)) {
             if (stray.word == options->pattern && stray.word.find_first_of("^$.*|") == std::string::npos) {

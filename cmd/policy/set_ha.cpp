@@ -55,7 +55,7 @@ void warn_of_unknown_nodes(Context& context, session::Management& api, std::vect
     }
 }
 
-ExitCode set_ha(Context& context, SetHaOptions const& options)
+ExitStatus set_ha(Context& context, SetHaOptions const& options)
 {
     policy::Policy wanted;
     wanted.vhost = context.settings().vhost;
@@ -103,7 +103,7 @@ void add_policy_set_ha(Command policy)
                    "priority; the highest of all matching policies applies (default 0)");
     sub.add_choice("--apply-to", options->apply_to, {"queues", "classic_queues", "all"},
                    "what the policy applies to (default queues); classic_queues requires RabbitMQ 3.12");
-    add_accept(sub, options->consent.accepted);
+    add_accept(sub);
     sub.set_examples({{"rmqha policy set-ha ha '^ha\\.' --mode exactly --params 2 --sync-mode automatic",
                        "keep two replicas of each queue whose name begins with ha."},
                       {"rmqha policy set-ha ha '' --mode all --dry-run", "show which queues would be mirrored"}});

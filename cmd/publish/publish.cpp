@@ -1,3 +1,4 @@
+#include "cmd/cli/change.hpp"
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/page/publish_progress.hpp"
@@ -285,7 +286,8 @@ void add_publish(Command root)
         .unused_if(without(replacements),
                    "nothing is given to replace the envelopes' values; add --exchange or --routing-key")
         .safeguard();
-    sub.set_action({needs::k_load | Need::publishing, Effect::changes, Scope::vhost}, publish, options);
+    sub.set_action({needs::k_load | Need::publishing, Effect::changes, Scope::vhost}, without_question(publish),
+                   options);
 }
 
 } // namespace rmqha::cmd

@@ -1,3 +1,4 @@
+#include "cmd/cli/change.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/arguments.hpp"
 #include "cmd/queue/commands.hpp"
@@ -299,7 +300,7 @@ void add_queue_declare(Command queue)
          {"rmqha queue declare events --type stream --max-age 7d",
           "declare a stream, which keeps messages after they are read"},
          {"rmqha queue declare jobs --argument x-max-in-memory-length:int=0", "set any other argument"}});
-    sub.set_action({needs::k_client, Effect::changes, Scope::vhost}, declare, options);
+    sub.set_action({needs::k_client, Effect::changes, Scope::vhost}, without_question(declare), options);
 }
 
 } // namespace rmqha::cmd

@@ -1,3 +1,4 @@
+#include "cmd/cli/change.hpp"
 #include "cmd/cli/differences.hpp"
 #include "cmd/cli/message_options.hpp"
 #include "cmd/queue/commands.hpp"
@@ -23,7 +24,6 @@ struct DumpOptions {
     Where where;
     bool verify = false;
     bool resume = false;
-    Accepted accepted;
 };
 
 dump::SaveOptions saving_of(DumpOptions const& options)
@@ -89,7 +89,7 @@ base::ExitCode dump_queue(Context& context, DumpOptions const& options)
 {
     auto reading = options.scan;
     reading.selection = transfer::Selection(options.where.conditions);
-    reading.accepted = options.accepted.keys();
+    reading.accepted = context.accepted();
     reading.preview = context.dry_run();
     check_dump_file(context, options);
     transfer::Scan scan(context, reading);
@@ -141,10 +141,10 @@ void add_queue_dump(Command queue)
     sub.add_number("-c,--count", options->scan.count, {.low = 1}, "stop after N messages");
     sub.add_flag("--verify", options->verify, "read the file back, and check its counts and checksums");
     sub.add_flag("--resume", options->resume, "continue an interrupted dump; exit with 1 if there is none");
-    add_accept(sub, options->accepted);
+    add_accept(sub);
     sub.set_examples({{"rmqha queue dump dead -o dead.dump", "save all messages, and leave them in the queue"},
                       {"rmqha queue dump events -o week.dump --where 'age<7d'", "only those of the last week"}});
-    sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, dump_queue, options);
+    sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, without_question(dump_queue), options);
 }
 
 } // namespace rmqha::cmd

@@ -1,3 +1,4 @@
+#include "cmd/cli/change.hpp"
 #include "cmd/cli/differences.hpp"
 #include "cmd/cli/message_options.hpp"
 #include "cmd/queue/commands.hpp"
@@ -23,7 +24,6 @@ struct InspectOptions {
     Where where;
     std::vector<std::string> by;
     std::size_t samples = 3;
-    Accepted accepted;
 };
 
 void answer_inspection(Context& context, Inspection const& inspection)
@@ -56,7 +56,7 @@ base::ExitCode inspect(Context& context, InspectOptions const& options)
 {
     auto reading = options.scan;
     reading.selection = transfer::Selection(options.where.conditions);
-    reading.accepted = options.accepted.keys();
+    reading.accepted = context.accepted();
     reading.preview = context.dry_run();
     std::vector<transfer::MessageField> by;
     by.reserve(options.by.size());
@@ -110,12 +110,12 @@ void add_queue_inspect(Command queue)
                  "also count by this field, such as header.x-exception-message or type; repeat for more");
     sub.add_number("--samples", options->samples, {.low = 0, .high = 1000}, "messages to show (default 3)");
     sub.add_number("-c,--count", options->scan.count, {.low = 1}, "stop after N messages");
-    add_accept(sub, options->accepted).unused_if(with({file}), "reading a file has no objections");
+    add_accept(sub).unused_if(with({file}), "reading a file has no objections");
     sub.set_examples({{"rmqha queue inspect dead", "where did they die, why, and when?"},
                       {"rmqha queue inspect dead --where origin=orders --by header.tenant", "whose orders failed?"},
                       {"rmqha queue inspect --file dead.dump", "the same for saved messages"},
                       {"rmqha queue inspect jobs -c 1", "show only the first message"}});
-    sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, inspect, options);
+    sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, without_question(inspect), options);
 }
 
 } // namespace rmqha::cmd

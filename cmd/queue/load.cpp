@@ -16,41 +16,46 @@ struct LoadArguments {
     dump::LoadOptions load;
     std::string file;
     bool check = false;
-    Accepted accepted;
 };
 
-base::ExitCode load_file(Context& context, LoadArguments const& arguments)
+ExitStatus load_file(Context& context, LoadArguments const& arguments)
 {
     auto options = arguments.load;
     options.file = arguments.file;
     options.is_vhost_chosen = context.is_typed("--vhost");
-    options.accepted = arguments.accepted.keys();
+    options.accepted = context.accepted();
     if (arguments.check) {
         answer_contents(context, arguments.file, dump::checked_contents(context, options));
         return base::ExitCode::ok;
     }
     dump::Load load(context, options);
     auto const obstacles = load.obstacles();
-    if (context.dry_run() || !obstacles.empty()) {
-        if (context.dry_run() || !context.wants_table() || obstacles.size() > 1) { // else the error says it all
-            answer_load_preview(context, load.reports(), obstacles);
-        }
-        topology::refuse(obstacles);
+    auto const preview = [&] {
+        answer_load_preview(context, load.reports(), obstacles);
         return base::ExitCode::ok;
+    };
+    if (!context.dry_run() && obstacles.size() > (context.wants_table() ? 1U : 0U)) { // else the error says it all
+        preview();
     }
-    for (auto const& report : load.reports()) {
-        warn_of_differences(context.console, report.transfer);
-    }
-    auto const resume = dump::resuming_command(context, options);
-    try {
-        load.run([&] { return progress_line(context.console, options.window); });
-    } catch (...) {
+    auto const apply = [&] {
+        for (auto const& report : load.reports()) {
+            warn_of_differences(context.console, report.transfer);
+        }
+        auto const resume = dump::resuming_command(context, options);
+        try {
+            load.run([&] { return progress_line(context.console, options.window); });
+        } catch (...) {
+            answer_loaded(context, load.reports());
+            note_how_to_resume(context.console, load.reports(), resume);
+            throw;
+        }
         answer_loaded(context, load.reports());
-        note_how_to_resume(context.console, load.reports(), resume);
-        throw;
-    }
-    answer_loaded(context, load.reports());
-    return explain_unloaded(context.console, load.reports(), resume);
+        return explain_unloaded(context.console, load.reports(), resume);
+    };
+    return run_change(context, {.plan = [&] { return ChangePlan{.objections = obstacles}; },
+                                .preview = preview,
+                                .apply = apply,
+                                .has_own_keys = true});
 }
 
 } // namespace
@@ -85,7 +90,7 @@ void add_queue_load(Command queue)
     sub.add_number("--window", load.window, {.low = 1, .high = 65'535},
                    "messages in flight, and the most that can arrive twice after a failure (default 1000)");
     add_replace_key(sub, load.replaces_keys);
-    add_accept(sub, arguments->accepted).excludes(check);
+    add_accept(sub).excludes(check);
     sub.set_examples({{"rmqha queue load dead.dump", "back into the queue that was dumped"},
                       {"rmqha queue load dead.dump scratch --verify", "into another queue, and check the result"},
                       {"rmqha queue load dead.dump --check", "is the file intact?"}});

@@ -34,7 +34,6 @@ struct MigrateOptions {
     MigrationWay way;
     std::string version;
     std::string delivery_limit;
-    Accepted accepted;
 };
 
 void check(MigrateOptions const& options)
@@ -135,9 +134,9 @@ void check_target(Context& context, session::Session& source, session::Session& 
     }
 }
 
-migration::Plan plan_for(migration::Facts const& facts, MigrateOptions const& options)
+migration::Plan plan_for(Context& context, migration::Facts const& facts, MigrateOptions const& options)
 {
-    return plan_of(facts, {.accepted = options.accepted.keys(), .named = !options.choice.names.empty()});
+    return plan_of(facts, {.accepted = context.accepted(), .named = !options.choice.names.empty()});
 }
 
 /// With --to-context, each vhost goes to the vhost of its name there.
@@ -160,7 +159,7 @@ base::ExitCode plan_all_vhosts(Context& context, MigrateOptions const& options)
             }
             auto facts = facts_for(source, target ? &*target : nullptr, options);
             choose(source, options.choice, facts);
-            add_plan(context, report, facts, plan_for(facts, options));
+            add_plan(context, report, facts, plan_for(context, facts, options));
         } catch (base::Error const& error) {
             if (error.code() == base::ExitCode::usage) {
                 throw;
@@ -177,7 +176,7 @@ base::ExitCode plan_all_vhosts(Context& context, MigrateOptions const& options)
     return show_migration_plan(context, report);
 }
 
-base::ExitCode migrate(Context& context, MigrateOptions options)
+ExitStatus migrate(Context& context, MigrateOptions options)
 {
     options.choice.all = options.choice.all || (options.all_vhosts && options.choice.pattern.empty());
     check(options);
@@ -194,13 +193,12 @@ base::ExitCode migrate(Context& context, MigrateOptions options)
     if (facts.queues.empty() && begun.empty() && !options.way.rollback) {
         context.console.note(k_nothing_to_migrate);
     }
-    auto const plan = options.way.rollback && options.way.in_place
-                          ? plan_of_undoing(facts, begun, options.accepted.keys())
-                          : plan_for(facts, options);
+    auto const plan = options.way.rollback && options.way.in_place ? plan_of_undoing(facts, begun, context.accepted())
+                                                                   : plan_for(context, facts, options);
     if (!options.plan) {
         return run_migration(
             context,
-            {.plan = plan, .way = options.way, .target = target, .begun = begun, .accepted = options.accepted.keys()});
+            {.plan = plan, .way = options.way, .target = target, .begun = begun, .accepted = context.accepted()});
     }
     MigrationReport report;
     add_plan(context, report, facts, plan);
@@ -252,7 +250,7 @@ void add_queue_migrate(Command queue)
                  "plan for a cluster with this RabbitMQ version (default: this cluster's)");
     sub.add_flag("--relaxed", options->relaxed,
                  "all nodes already accept declares with other arguments (relaxed_checks_on_redeclaration)");
-    add_accept(sub, options->accepted);
+    add_accept(sub);
     sub.set_examples({{"rmqha queue migrate --all --plan", "exits 0 if all classic queues of the vhost are ready"},
                       {"rmqha queue migrate --all-vhosts --plan --to-version 4.3", "plan the move to a new cluster"},
                       {"rmqha queue migrate jobs --in-place --dry-run", "show the steps"},

@@ -17,6 +17,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace rmqha::cmd {
 
@@ -245,7 +246,7 @@ base::ExitCode show_migration_plan(Context& context, MigrationReport const& repo
                                          : base::ExitCode::no;
 }
 
-base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
+ExitStatus run_migration(Context& context, PlannedMigration const& planned)
 {
     auto const& way = planned.way;
     auto& console = context.console;
@@ -272,13 +273,19 @@ base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
     if (!context.dry_run()) {
         run.lock();
     }
-    if (way.in_place) {
-        run.check_unused(planned.plan, queues, way.rollback ? "quorum" : "classic");
-        auto const time = duration_of(way.rollback ? migration::Way::rollback_in_place : migration::Way::in_place,
-                                      queues, planned.plan.workload);
-        console.note(fmt::format("keep the consumers stopped for about {}", base::format_duration(time)));
-    }
-    if (context.dry_run()) {
+    bool is_first = true;
+    auto const plan = [&] {
+        if (way.in_place) {
+            run.check_unused(planned.plan, queues, way.rollback ? "quorum" : "classic");
+        }
+        if (way.in_place && std::exchange(is_first, false)) {
+            auto const time = duration_of(way.rollback ? migration::Way::rollback_in_place : migration::Way::in_place,
+                                          queues, planned.plan.workload);
+            console.note(fmt::format("keep the consumers stopped for about {}", base::format_duration(time)));
+        }
+        return ChangePlan{.question = migration_question(queues, way)};
+    };
+    auto const preview = [&] {
         for (auto const& queue : queues) {
             auto steps = migration_steps(planned, queue);
             if (saves) {
@@ -287,33 +294,41 @@ base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
             answer_steps(context, queue, steps);
         }
         return base::ExitCode::ok;
-    }
-    if (!context.confirmed(migration_question(queues, way))) {
-        console.note("nothing was changed");
-        return base::ExitCode::no;
-    }
-    if (backup) {
-        dump::save_before_migration(context, *backup);
-    }
+    };
     auto const note_totals = [&] {
         if (queues.size() > 1) {
             console.flush();
             console.note(totals_text(totals));
         }
     };
-    bool complete = false;
-    try {
-        complete = execute(context, planned, run, queues, totals);
-    } catch (...) {
+    auto const apply = [&] {
+        if (backup) {
+            dump::save_before_migration(context, *backup);
+        }
+        bool complete = false;
+        try {
+            complete = execute(context, planned, run, queues, totals);
+        } catch (...) {
+            note_totals();
+            throw;
+        }
         note_totals();
-        throw;
-    }
-    note_totals();
-    if (!complete || skipped) {
-        return base::ExitCode::partial;
-    }
-    run.finish();
-    return base::ExitCode::ok;
+        if (!complete || skipped) {
+            return base::ExitCode::partial;
+        }
+        run.finish();
+        return base::ExitCode::ok;
+    };
+    auto const target = planned.target != nullptr ? config::cluster_label(planned.target->settings()) : "";
+    auto const source = config::cluster_label(context.settings());
+    return run_change(
+        context,
+        {.plan = plan,
+         .preview = preview,
+         .apply = apply,
+         .declined = "nothing was changed",
+         .cluster = target.empty() || target == source ? "" : fmt::format("clusters {} and {}", source, target),
+         .has_own_keys = true});
 }
 
 } // namespace rmqha::cmd

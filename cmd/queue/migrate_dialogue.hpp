@@ -42,6 +42,6 @@ base::ExitCode show_migration_plan(Context& context, MigrationReport const& repo
 
 /// Migrates the queues of the plan after a question, those begun first, or shows the steps. Throws Error, before
 /// anything is changed, when one is not ready.
-base::ExitCode run_migration(Context& context, PlannedMigration const& planned);
+ExitStatus run_migration(Context& context, PlannedMigration const& planned);
 
 } // namespace rmqha::cmd

@@ -24,7 +24,6 @@ struct MoveOptions {
     bool replaces_keys = false;
     std::optional<base::milliseconds> idle_timeout;
     Where where;
-    Accepted accepted;
 };
 
 /// Where that cannot be found out, a pass that is bounded does no harm beyond one copy of each message.
@@ -51,7 +50,7 @@ void check_distinct(Context& here, session::Session& there, transfer::MoveOrder 
     here.console.warn(doubt);
 }
 
-base::ExitCode run(Context& context, MoveOptions const& options)
+ExitStatus run(Context& context, MoveOptions const& options)
 {
     auto order = options.order;
     order.selection = transfer::Selection(options.where.conditions);
@@ -71,7 +70,7 @@ base::ExitCode run(Context& context, MoveOptions const& options)
     order.keys = options.replaces_keys ? transfer::Keys::replaced : transfer::Keys::as_needed;
     order.keeps_intact = !order.copy;
     order.preview = context.dry_run();
-    order.accepted = options.accepted.keys();
+    order.accepted = context.accepted();
     session::OtherSession there(context, options.target, context.stop);
     if (order.to == order.from) {
         check_distinct(context, there, order);
@@ -83,27 +82,33 @@ base::ExitCode run(Context& context, MoveOptions const& options)
                                              .selection = order.selection,
                                              .accepted = order.accepted,
                                              .origin_header = order.origin_header});
-    if (context.dry_run() || !obstacles.empty()) {
+    auto const preview = [&] {
         auto const matches =
             context.dry_run() && !order.selection.empty() ? std::optional(counter.preview(order.from)) : std::nullopt;
-        if (context.dry_run() || !context.wants_table() || obstacles.size() > 1) { // else the error says it all
-            console.answer(preview_text(move, matches, {.format = context.format(), .layout = console.layout()}));
-        }
-        topology::refuse(obstacles);
+        console.answer(preview_text(move, matches, {.format = context.format(), .layout = console.layout()}));
         return base::ExitCode::ok;
+    };
+    if (!context.dry_run() && obstacles.size() > (context.wants_table() ? 1U : 0U)) { // else the error says it all
+        preview();
     }
-    if (!order.copy && !options.where.is_literal) {
-        counter.require_negated_fields({order.from});
-    }
-    warn_of_differences(console, move.report());
-    try {
-        move.run(progress_line(console, order.window));
-    } catch (...) {
+    auto const apply = [&] {
+        if (!order.copy && !options.where.is_literal) {
+            counter.require_negated_fields({order.from});
+        }
+        warn_of_differences(console, move.report());
+        try {
+            move.run(progress_line(console, order.window));
+        } catch (...) {
+            console.answer(report_text(move.report(), context.format()));
+            throw;
+        }
         console.answer(report_text(move.report(), context.format()));
-        throw;
-    }
-    console.answer(report_text(move.report(), context.format()));
-    return explain_rest(console, move.report());
+        return explain_rest(console, move.report());
+    };
+    return run_change(context, {.plan = [&] { return ChangePlan{.objections = obstacles}; },
+                                .preview = preview,
+                                .apply = apply,
+                                .has_own_keys = true});
 }
 
 /// Returns --count.
@@ -128,7 +133,7 @@ void add_retry(Command queue)
                    "header in which your application names the queue where a message has failed");
     add_replace_key(retry, options->replaces_keys);
     add_pace(retry, options->order);
-    add_accept(retry, options->accepted);
+    add_accept(retry);
     retry.set_examples({{"rmqha queue retry dead", "send all dead letters back"},
                         {"rmqha queue retry dead --where origin=orders -c 1", "try one that died in orders"},
                         {"rmqha queue retry dead --where 'age<2h' --rate 50", "those of the last two hours, slowly"}});
@@ -164,7 +169,7 @@ void add_options(Command sub, MoveOptions& options)
     auto const idle = sub.add_duration("--idle-timeout", options.idle_timeout,
                                        "go on until the queue has been empty for this long (default: take the "
                                        "messages that are there at the start)");
-    add_accept(sub, options.accepted);
+    add_accept(sub);
     if (!order.copy) {
         sub.add_flag("--follow", order.follow, "do not stop when the queue is empty")
             .excludes(idle)

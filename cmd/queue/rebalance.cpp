@@ -1,5 +1,6 @@
 #include "queues/rebalance.hpp"
 
+#include "cmd/cli/change.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/runner.hpp"
@@ -105,7 +106,7 @@ void note_unmovable(output::Console& console, Leaders const& leaders)
     }
 }
 
-base::ExitCode rebalance(Context& context, RebalanceOptions const& options)
+ExitStatus rebalance(Context& context, RebalanceOptions const& options)
 {
     auto const deadline = deadline_after_login(context, k_rebalance_time);
     queues::Rebalancer rebalancer(context, deadline, options.ignore_zones ? nullptr : zone_locator(context));
@@ -148,30 +149,36 @@ base::ExitCode rebalance(Context& context, RebalanceOptions const& options)
     auto const share =
         fmt::format("about {} of {} leaders", base::format_count(moves), base::format_count(before.total));
     auto const expected = balanced_over_zones(before, layout);
-    if (context.dry_run()) {
+    auto const preview = [&] {
         answer_rebalance(context, {before, expected, share + " would move", "AFTER (ABOUT)"}, layout);
         return success;
+    };
+    if (!context.dry_run()) {
+        session::require_tag(context, "moving leaders", "administrator");
+        console.note(share + " would move:\n" +
+                     table_of({.width = console.width()}, before, expected.of_node, "AFTER (ABOUT)"));
     }
-    session::require_tag(context, "moving leaders", "administrator");
-    safety::require_safe_move(context);
-    rebalancer.check();
-    console.note(share + " would move:\n" +
-                 table_of({.width = console.width()}, before, expected.of_node, "AFTER (ABOUT)"));
-    if (!context.confirmed("move " + share)) {
-        console.note("nothing moved");
-        return base::ExitCode::no;
-    }
-    if (before.moves() > 0) {
-        safety::move_leaders(context, rebalancer, k_rebalance_time);
-    }
-    if (!rebalancer.transfers().empty()) {
-        spread_leaders(context, rebalancer);
-    }
-    auto const left = rebalancer.leaders().moves();
-    return finish(left == 0 ? "balanced"
-                            : fmt::format("nearly balanced: the broker does not move the last {}",
-                                          left == 1 ? "leader" : base::counted(left, "leader")),
-                  "NOW");
+    auto const plan = [&] {
+        if (!context.dry_run()) {
+            safety::require_safe_move(context);
+            rebalancer.check();
+        }
+        return ChangePlan{.question = "move " + share};
+    };
+    auto const apply = [&] {
+        if (before.moves() > 0) {
+            safety::move_leaders(context, rebalancer, k_rebalance_time);
+        }
+        if (!rebalancer.transfers().empty()) {
+            spread_leaders(context, rebalancer);
+        }
+        auto const left = rebalancer.leaders().moves();
+        return finish(left == 0 ? "balanced"
+                                : fmt::format("nearly balanced: the broker does not move the last {}",
+                                              left == 1 ? "leader" : base::counted(left, "leader")),
+                      "NOW");
+    };
+    return run_change(context, {.plan = plan, .preview = preview, .apply = apply, .declined = "nothing moved"});
 }
 
 } // namespace

@@ -68,11 +68,11 @@ RemovalConsequences consequences_of(Context& context, std::vector<Doomed> const&
         std::ranges::move(
             flow::link_losses(context, api, chosen.front().queue.vhost, {.queues = {names.begin(), names.end()}}),
             std::back_inserter(found));
-        auto obstacles = topology::unaccepted_unknowns(found, options.accepted.keys());
+        auto obstacles =
+            topology::unaccepted(topology::objections_among(found), topology::Impact::unknown, context.accepted());
         return {.differences = std::move(found), .obstacles = std::move(obstacles)};
-    } catch (base::Error const& error) { // queues have to be deleted on a cluster in trouble, too
-        context.console.warn(fmt::format("cannot tell which messages are routed to the queues: {}", error.what()));
-        return {.known = false};
+    } catch (base::Error const& error) {
+        return {.why_unknown = error.what()};
     }
 }
 
@@ -126,13 +126,69 @@ base::ExitCode remove_all(Context& context, std::vector<Doomed> const& chosen, R
     return code;
 }
 
-base::ExitCode remove(Context& context, RemoveOptions const& options)
+/// With --where: refuses a negated field that no message has, and counts the matches if somebody will see the number.
+std::map<std::string, transfer::MatchCount> check_matches(Context& context, std::vector<Doomed>& chosen,
+                                                          RemoveOptions const& options)
+{
+    transfer::MatchCounter counter(context, {.command = "queue purge",
+                                             .selection = transfer::Selection(options.where.conditions),
+                                             .accepted = context.accepted()});
+    if (!options.where.is_literal && !context.dry_run()) {
+        counter.require_negated_fields(chosen | std::views::filter(std::not_fn(&Doomed::is_down)) |
+                                       std::views::transform([](Doomed const& one) { return one.queue.name; }) |
+                                       std::ranges::to<std::vector>());
+    }
+    if (context.assumes_yes() && !context.dry_run()) {
+        return {};
+    }
+    auto matches = count_matches(context, counter, chosen);
+    for (auto& one : chosen) {
+        if (auto const matching = matches.at(one.queue.name).matching; matching && !context.dry_run()) {
+            one.messages = {matching, true};
+        }
+    }
+    return matches;
+}
+
+ExitStatus remove_chosen(Context& context, std::vector<Doomed> chosen, std::vector<RemovalOutcome> const& spared,
+                         RemoveOptions const& options)
+{
+    auto const unsaved = options.save ? dump::check_removal(context, chosen, options.saving(context))
+                                      : std::vector<topology::Difference>{};
+    auto const obstacles = topology::unaccepted(unsaved, topology::Impact::unknown, context.accepted());
+    auto const matches = options.where.conditions.empty() || !obstacles.empty()
+                             ? std::map<std::string, transfer::MatchCount>{}
+                             : check_matches(context, chosen, options);
+    auto& console = context.console;
+    if (chosen.size() > 1 && !context.dry_run()) {
+        console.note(
+            fmt::format("about to {}:\n{}", options.verb(),
+                        removal_table(chosen, {.width = console.width(), .verbose = console.layout().verbose})));
+    }
+    RemovalConsequences consequences;
+    auto const plan = [&] {
+        consequences = consequences_of(context, chosen, options);
+        consequences.spared = spared;
+        consequences.matches = matches;
+        consequences.differences.append_range(unsaved);
+        consequences.obstacles.append_range(obstacles);
+        auto made = plan_with_waiting(context, removal_question(chosen, consequences, options),
+                                      consequences.differences, consequences.obstacles);
+        if (!consequences.why_unknown.empty()) {
+            made.obstacles.push_back(unchecked_effect(consequences.why_unknown));
+        }
+        return made;
+    };
+    return run_change(context, {.plan = plan,
+                                .preview = [&] { return preview_removal(context, chosen, consequences, options); },
+                                .apply = [&] { return remove_all(context, chosen, consequences, options); },
+                                .declined = options.purge ? "nothing was purged" : "nothing was deleted"});
+}
+
+ExitStatus remove(Context& context, RemoveOptions const& options)
 {
     check_queue_choice(options.choice);
     queues::require_anchored(options.choice.pattern);
-    transfer::MatchCounter matches(context, {.command = "queue purge",
-                                             .selection = transfer::Selection(options.where.conditions),
-                                             .accepted = options.accepted.keys()});
     if (options.save) {
         dump::check_destination(*options.save);
     }
@@ -176,44 +232,7 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
         }
         return report_removal(context, spared, {}, options);
     }
-    auto const unsaved = options.save ? dump::check_removal(context, chosen, options.saving(context))
-                                      : std::vector<topology::Difference>{};
-    auto consequences = consequences_of(context, chosen, options);
-    consequences.spared = std::move(spared);
-    std::ranges::copy(unsaved, std::back_inserter(consequences.differences));
-    std::ranges::copy(topology::unaccepted(unsaved, topology::Impact::unknown, options.accepted.keys()),
-                      std::back_inserter(consequences.obstacles));
-    bool const is_shown = context.dry_run() || !context.assumes_yes();
-    if (!options.where.conditions.empty() && consequences.obstacles.empty() && is_shown) {
-        consequences.matches = count_matches(context, matches, chosen);
-    }
-    if (context.dry_run()) {
-        return preview_removal(context, chosen, consequences, options);
-    }
-    if (!options.where.is_literal && consequences.obstacles.empty()) {
-        std::vector<std::string> names;
-        for (auto const& one : chosen | std::views::filter(std::not_fn(&Doomed::is_down))) {
-            names.push_back(one.queue.name);
-        }
-        matches.require_negated_fields(names);
-    }
-    for (auto& one : chosen) {
-        if (auto const count = consequences.matches.find(one.queue.name);
-            count != consequences.matches.end() && count->second.matching) {
-            one.messages = {count->second.matching, true};
-        }
-    }
-    if (chosen.size() > 1) {
-        console.note(
-            fmt::format("about to {}:\n{}", options.verb(),
-                        removal_table(chosen, {.width = console.width(), .verbose = console.layout().verbose})));
-    }
-    auto const action = removal_question(chosen, consequences, options);
-    if (!passes_gate(context, action, consequences.differences, consequences.obstacles)) {
-        console.note(fmt::format("nothing was {}", options.done()));
-        return base::ExitCode::no;
-    }
-    return remove_all(context, chosen, consequences, options);
+    return remove_chosen(context, chosen, spared, options);
 }
 
 } // namespace
@@ -241,7 +260,7 @@ void add_queue_remove(Command queue)
         options.if_empty = options.if_empty || options.only_empty;
         options.if_unused = options.if_unused || options.only_unused;
     });
-    add_accept(sub, deleting->accepted);
+    add_accept(sub);
     sub.set_examples(
         {{"rmqha queue delete old --if-empty --if-unused", "delete a queue only if it is empty and unused"},
          {"rmqha queue delete --pattern '^tmp' --only-empty --only-unused --yes", "a nightly clean-up"},
@@ -255,7 +274,7 @@ void add_queue_remove(Command queue)
     purge.add_if_exists("queue", &purging->choice.if_exists);
     add_where(purge, purging->where);
     purge.add_text("--save", purging->save, "FILE", "save the messages in this new dump file first").refuse_empty();
-    add_accept(purge, purging->accepted);
+    add_accept(purge);
     purge.set_examples({{"rmqha queue purge jobs", "ask first; unacknowledged messages stay"},
                         {"rmqha queue purge jobs --save jobs.dump", "keep them in a file for `queue load`"},
                         {"rmqha queue purge dead --where 'age>7d'", "drop only the old ones"},

@@ -95,7 +95,7 @@ std::string removal_question(std::vector<Doomed> const& chosen, RemovalConsequen
                              RemoveOptions const& options)
 {
     return saving_text(options) + action_text(chosen, consequences, options) +
-           (consequences.known ? "" : ", and risk losing messages that are routed there");
+           (consequences.why_unknown.empty() ? "" : ", and risk losing messages that are routed there");
 }
 
 void drop_unselected(Context& context, std::vector<RemovalOutcome>& outcomes, RemoveOptions const& options)
@@ -203,7 +203,6 @@ base::ExitCode preview_removal(Context& context, std::vector<Doomed> const& chos
     } else {
         report_removal(context, planned, consequences, options);
     }
-    warn_of_messages_hit(context, consequences.differences);
     return consequences.obstacles.empty() ? queues::exit_code_of(outcomes) : base::ExitCode::no;
 }
 

@@ -17,18 +17,17 @@ namespace rmqha::cmd {
 
 struct RemoveOptions : queues::Removal {
     queues::Choice choice;
-    Accepted accepted;
     std::optional<std::string> save;
     Where where;
     bool only_empty = false; ///< implies if_empty, and a queue that is not empty is no error
     bool only_unused = false;
 
-    dump::SavedRemoval saving(Context const& context) const
+    dump::SavedRemoval saving(Context& context) const
     {
         return {.removal = static_cast<queues::Removal const&>(*this),
                 .file = save.value_or(""),
                 .any_number = context.assumes_yes(),
-                .accepted = accepted.keys(),
+                .accepted = context.accepted(),
                 .where = where.conditions};
     }
 };
@@ -36,8 +35,8 @@ struct RemoveOptions : queues::Removal {
 /// What deleting does to the messages that come later.
 struct RemovalConsequences {
     std::vector<topology::Difference> differences{};
-    std::vector<topology::Difference> obstacles{}; ///< those that are unknown, and not accepted
-    bool known = true;                             ///< false: the broker did not say in time
+    std::vector<topology::Difference> obstacles{}; ///< those that need --accept, and lack it
+    std::string why_unknown{};                     ///< empty if the broker has reported them in time
     std::vector<queues::RemovalOutcome> spared{};  ///< by --if-empty or --if-unused
     /// Of --where, by queue; empty: no queue was read.
     std::map<std::string, transfer::MatchCount> matches{};

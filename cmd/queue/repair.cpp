@@ -1,3 +1,4 @@
+#include "cmd/cli/change.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/runner.hpp"
@@ -16,6 +17,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 namespace rmqha::cmd {
 
@@ -74,12 +76,15 @@ void warn_of_zones(output::Console& console, zones::Layout const& layout)
     }
 }
 
-base::ExitCode repair(Context& context, RepairOptions const& options)
+ExitStatus repair(Context& context, RepairOptions const& options)
 {
     check_queue_choice(options.choice);
-    auto const plan = queues::plan_repairs(
-        context, options.choice,
-        {.target = options.target, .locate = options.ignore_zones ? nullptr : zone_locator(context)});
+    auto const make_plan = [&] {
+        return queues::plan_repairs(
+            context, options.choice,
+            {.target = options.target, .locate = options.ignore_zones ? nullptr : zone_locator(context)});
+    };
+    auto const plan = make_plan();
     auto const& jobs = plan.jobs;
     auto& console = context.console;
     warn_of_zones(console, plan.zones);
@@ -131,13 +136,7 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
         }
     }
     bool changed = context.dry_run() && to_do > 0; // would be, then
-    if (to_do > 0 && !context.dry_run()) {
-        session::require_tag(context, "changing the members of a queue", "administrator");
-        if (!context.confirmed(
-                fmt::format("repair {} {}", base::format_count(to_do), to_do == 1 ? "queue" : "queues"))) {
-            console.note("nothing changed");
-            return base::ExitCode::no;
-        }
+    auto const apply = [&] {
         auto const runner = make_runner(context);
         queues::Repairer repairer(context, *runner);
         repairer.before_tools([&] { require_own_nodes(context, *runner); });
@@ -157,6 +156,24 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
             throw;
         }
         changed = repairer.changed();
+        return base::ExitCode::ok;
+    };
+    if (to_do > 0 && !context.dry_run()) {
+        session::require_tag(context, "changing the members of a queue", "administrator");
+        bool is_first = true;
+        auto const change_plan = [&] {
+            ChangePlan made{.question = "repair " + base::counted(to_do, "queue")};
+            for (auto const& job : std::exchange(is_first, false) ? jobs : make_plan().jobs) {
+                if (!job.repair.steps.empty()) {
+                    made.subjects.insert(
+                        fmt::format("{}: {}", health::queue_label(job.listed.queue), steps_text(job.repair.steps)));
+                }
+            }
+            return made;
+        };
+        if (auto const status = run_change(context, {.plan = change_plan, .apply = apply}); status.code != 0) {
+            return status;
+        }
     }
     for (auto const& vhost : plan.other_vhosts) {
         console.warn(with_context_option(

@@ -1,3 +1,4 @@
+#include "cmd/cli/change.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/commands.hpp"
 
@@ -188,7 +189,7 @@ void add_queue_sync(Command queue)
     sub.add_flag("--cancel", options->cancel, "cancel running synchronisations instead");
     sub.set_examples({{"rmqha queue sync orders", "show progress until it is complete"},
                       {"rmqha queue sync --all --dry-run", "show which queues would be synchronised"}});
-    sub.set_action({needs::k_api | Need::heartbeat, Effect::changes, Scope::vhost}, sync, options);
+    sub.set_action({needs::k_api | Need::heartbeat, Effect::changes, Scope::vhost}, without_question(sync), options);
 }
 
 } // namespace rmqha::cmd

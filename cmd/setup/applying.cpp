@@ -6,13 +6,14 @@
 #include "base/units.hpp"
 #include "policy/losses.hpp"
 #include "policy/requests.hpp"
-#include "safety/gate.hpp"
+#include "safety/observation.hpp"
 #include "setup/pending.hpp"
 #include "setup/tenant.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace rmqha::cmd {
 
@@ -20,28 +21,41 @@ namespace {
 
 using base::ExitCode;
 
-std::vector<topology::Difference> objections_of(SetupRun const& run, Accepted const& accepted)
+std::vector<topology::Difference> objections_of(Context& context, SetupRun const& run)
 {
-    return topology::unaccepted(run.compared.consequences.objections, topology::Impact::change, accepted.keys());
+    return topology::unaccepted(run.compared.consequences.objections, topology::Impact::change, context.accepted());
 }
 
-/// Empty when nothing is deleted, and no message is dropped at once. Warns of the queues that go with the connections
-/// of deleted users.
-std::string question_of(Context& context, setup::SetupComparison const& compared)
+/// It asks if something is deleted, or messages are dropped at once. The harms are those to the clients of deleted
+/// users.
+ChangePlan plan_of(Context& context, setup::SetupComparison const& compared)
 {
     std::vector<std::string> parts{deletions_text(compared), policy::losses_text(compared.policies.losses)};
     std::erase(parts, "");
-    auto question = fmt::format("{}", fmt::join(parts, " and "));
+    auto plan = plan_with_waiting(context, fmt::format("{}", fmt::join(parts, " and ")),
+                                  compared.consequences.differences, compared.consequences.objections);
     std::set<std::string> users;
     for (auto const& change : compared.plan.changes) {
+        plan.subjects.insert(title_of(subject(change)));
         if (setup::is_deletion(change) && change.before.id.kind == setup::Kind::user) {
             users.insert(change.before.id.names.front());
         }
     }
-    return users.empty() ? question
-                         : safety::with_losses_of_closing(context, question, users, [&](auto const& connection) {
-                               return users.contains(connection.user);
-                           });
+    for (auto const& change : compared.policies.changes) {
+        plan.subjects.insert(policy::title_of(policy::subject(change)));
+    }
+    if (!users.empty()) {
+        plan.harms =
+            safety::deletions_by_closing(context, users, [&](auto const& one) { return users.contains(one.user); });
+    }
+    return plan;
+}
+
+setup::SetupComparison compare_again(Context& context, session::Management& api, SetupRun const& run)
+{
+    api.allow(context, setup::k_setup_time);
+    auto now = begin_run(context, api, run.options, run.scope);
+    return setup::compare_with_cluster(context, api, run.compared.desired, now.actual, now.options);
 }
 
 /// Notes how many objects the cluster has besides those of the files, and which option would delete them.
@@ -82,43 +96,46 @@ SetupRun begin_run(Context& context, session::Management& api, setup::PlanOption
     options.user = user.name;
     options.within_counts = !context.assumes_yes();
     SetupRun run{.actual = setup::get_visible_setup(api, user, scope, policy::checkpoint_of(context, api)),
-                 .options = std::move(options)};
+                 .options = std::move(options),
+                 .scope = scope};
     run.actual.abilities = setup::get_abilities(api);
     return run;
 }
 
-ExitCode show_run(Context& context, SetupRun const& run, Accepted const& accepted)
+ExitCode show_run(Context& context, SetupRun const& run)
 {
-    auto const objections = objections_of(run, accepted);
+    auto const objections = objections_of(context, run);
     answer_plan(context, run.compared, run.notes, objections);
-    warn_of_messages_hit(context, run.compared.consequences.differences);
     note_unlisted(context, run);
     return run.compared.plan.obstacles.empty() && objections.empty() ? ExitCode::ok : ExitCode::partial;
 }
 
-ExitCode apply_run(Context& context, session::Management& api, SetupRun run, Accepted const& accepted)
+ExitStatus apply_run(Context& context, session::Management& api, SetupRun run)
 {
     auto const& compared = run.compared;
-    auto const question = question_of(context, compared);
-    if (context.dry_run()) {
-        return show_run(context, run, accepted);
-    }
-    if (!passes_gate(context, question, compared.consequences.differences, objections_of(run, accepted))) {
-        context.console.note("nothing changed");
-        return ExitCode::no;
-    }
-    if (auto const deletions = deletions_text(compared); !deletions.empty() && context.assumes_yes()) {
-        context.console.note("about to " + deletions);
-    }
-    if (compared.resumed.empty()) { // nothing of an earlier run is missing any more
-        setup::write_pending(run.actual, {});
-    }
-    if (compared.empty()) {
-        return show_run(context, run, accepted);
-    }
-    answer_done(context, compared, setup::carry_out(context, api, compared, std::move(run.actual), run.options),
-                run.notes);
-    return compared.plan.obstacles.empty() ? ExitCode::ok : ExitCode::partial;
+    bool is_first = true;
+    auto const plan = [&] {
+        return std::exchange(is_first, false) ? plan_of(context, compared)
+                                              : plan_of(context, compare_again(context, api, run));
+    };
+    auto const apply = [&] {
+        if (auto const deletions = deletions_text(compared); !deletions.empty() && context.assumes_yes()) {
+            context.console.note("about to " + deletions);
+        }
+        if (compared.resumed.empty()) { // nothing of an earlier run is missing any more
+            setup::write_pending(run.actual, {});
+        }
+        if (compared.empty()) {
+            return show_run(context, run);
+        }
+        answer_done(context, compared, setup::carry_out(context, api, compared, std::move(run.actual), run.options),
+                    run.notes);
+        return compared.plan.obstacles.empty() ? ExitCode::ok : ExitCode::partial;
+    };
+    return run_change(context, {.plan = plan,
+                                .preview = [&] { return show_run(context, run); },
+                                .apply = apply,
+                                .has_own_keys = compared.empty()});
 }
 
 } // namespace rmqha::cmd

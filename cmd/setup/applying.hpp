@@ -14,6 +14,7 @@ namespace rmqha::cmd {
 struct SetupRun {
     setup::ClusterState actual;
     setup::PlanOptions options;
+    std::optional<setup::Scope> scope{}; ///< of `actual`
     setup::SetupComparison compared{};
     std::vector<std::string> notes{};
     bool is_restore = false; ///< which has no --prune
@@ -24,10 +25,9 @@ SetupRun begin_run(Context& context, session::Management& api, setup::PlanOption
                    std::optional<setup::Scope> const& scope = {});
 
 /// Shows the plan. Partial when something is not possible, or still needs --accept.
-base::ExitCode show_run(Context& context, SetupRun const& run, Accepted const& accepted);
+base::ExitCode show_run(Context& context, SetupRun const& run);
 
-/// With --dry-run the same. Else throws Error(no) at what still needs --accept, asks before it deletes anything or
-/// drops messages, makes the changes, and shows what was done.
-base::ExitCode apply_run(Context& context, session::Management& api, SetupRun run, Accepted const& accepted);
+/// Through run_change(): asks before it deletes anything or drops messages, makes the changes, and shows what was done.
+ExitStatus apply_run(Context& context, session::Management& api, SetupRun run);
 
 } // namespace rmqha::cmd

@@ -32,7 +32,6 @@ struct BackupOptions {
 struct RestoreOptions {
     std::string file;
     bool quorum = false;
-    Accepted accepted;
 };
 
 /// Only after the new one is written. Returns the files that are deleted, or with --dry-run would be.
@@ -131,7 +130,7 @@ setup::ClusterState read_backup(Context& context, RestoreOptions const& options,
     return saved;
 }
 
-ExitCode restore(Context& context, RestoreOptions const& options)
+ExitStatus restore(Context& context, RestoreOptions const& options)
 {
     session::Management api(context, setup::k_setup_time);
     auto run = begin_run(context, api, {});
@@ -152,7 +151,7 @@ ExitCode restore(Context& context, RestoreOptions const& options)
     if (!run.compared.empty()) {
         setup::add_translation(run.compared.consequences, saved, restored);
     }
-    return apply_run(context, api, std::move(run), options.accepted);
+    return apply_run(context, api, std::move(run));
 }
 
 } // namespace
@@ -173,7 +172,7 @@ void add_setup_backup(Command setup)
     restored.add_text("file", restoring->file, "FILE", "backup, or definitions exported by RabbitMQ").required();
     restored.add_flag("--quorum", restoring->quorum,
                       "convert mirrored queues to quorum queues when restoring to RabbitMQ 4");
-    add_accept(restored, restoring->accepted);
+    add_accept(restored);
     restored.set_examples(
         {{"rmqha setup restore backup.json --dry-run", "what would be created, and what a newer version changes"},
          {"rmqha setup restore backup.json --quorum", "move to RabbitMQ 4 with replicated queues"}});

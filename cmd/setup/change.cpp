@@ -33,7 +33,6 @@ struct ObjectOptions {
     std::string name;
     std::vector<std::string> assignments;
     setup::PlanOptions planning;
-    Accepted accepted;
     bool if_exists = false;
     bool all_vhosts = false;
 
@@ -76,8 +75,7 @@ void require_within_scope(Context& context, ObjectOptions const& options, setup:
     }
 }
 
-base::ExitCode apply_objects(Context& context, session::Management& api, SetupRun run, setup::Setup const& objects,
-                             Accepted const& accepted)
+ExitStatus apply_objects(Context& context, session::Management& api, SetupRun run, setup::Setup const& objects)
 {
     api.allow(context, setup::k_setup_time);
     auto desired = setup::desired_of(context, objects, run.actual, setup::Listing::partial);
@@ -85,7 +83,7 @@ base::ExitCode apply_objects(Context& context, session::Management& api, SetupRu
         return base::ExitCode::no;
     }
     run.compared = setup::compare_with_cluster(context, api, std::move(desired), run.actual, run.options);
-    return apply_run(context, api, std::move(run), accepted);
+    return apply_run(context, api, std::move(run));
 }
 
 /// Asks twice: for a new user without a password, for password_file=- on a terminal, and for an existing user when
@@ -125,7 +123,7 @@ void ask_for_password(Context& context, ObjectOptions const& options, SetupRun c
     user.fields["plain_text_password"] = setup::canonical(password);
 }
 
-base::ExitCode set_object(Context& context, ObjectOptions const& options)
+ExitStatus set_object(Context& context, ObjectOptions const& options)
 {
     auto const selector = options.selector(context);
     setup::assigned(selector, {});
@@ -150,11 +148,11 @@ base::ExitCode set_object(Context& context, ObjectOptions const& options)
                                    exists({.kind = setup::Kind::user, .names = {run.options.user}})) {
         objects.objects.push_back(setup::creator_permission(id.vhost, run.options.user));
     }
-    return apply_objects(context, api, std::move(run), objects, options.accepted);
+    return apply_objects(context, api, std::move(run), objects);
 }
 
 /// Those that are named, or else all.
-base::ExitCode delete_limits(Context& context, ObjectOptions options)
+ExitStatus delete_limits(Context& context, ObjectOptions options)
 {
     for (auto& word : options.assignments) {
         word += word.contains('=') ? "" : "=";
@@ -178,10 +176,10 @@ base::ExitCode delete_limits(Context& context, ObjectOptions options)
         selector.assignments = setup::parse_assignments(selector.kind, {"limits={}"});
     }
     setup::Setup const objects{.objects = {setup::assigned(selector, run.actual.setup)}};
-    return apply_objects(context, api, std::move(run), objects, options.accepted);
+    return apply_objects(context, api, std::move(run), objects);
 }
 
-base::ExitCode delete_object(Context& context, ObjectOptions const& options)
+ExitStatus delete_object(Context& context, ObjectOptions const& options)
 {
     if (setup::kind_named(options.kind).is_limits) {
         return delete_limits(context, options);
@@ -201,33 +199,11 @@ base::ExitCode delete_object(Context& context, ObjectOptions const& options)
                                          "`rmqha setup set`",
                                          field->key(), selector.kind.word));
     }
-    return apply_objects(context, api, std::move(run), {}, options.accepted);
+    return apply_objects(context, api, std::move(run), {});
 }
 
-base::ExitCode restart_object(Context& context, ObjectOptions const& options)
+base::ExitCode answer_links(Context& context, std::vector<flow::Link> const& links)
 {
-    session::Management api(context, setup::k_setup_time);
-    flow::Link const owner{.kind = options.kind == "shovel" ? flow::Link::Kind::shovel : flow::Link::Kind::federation,
-                           .vhost = context.settings().vhost,
-                           .name = options.name};
-    session::require_tag(context, "restarting a link", "monitoring");
-    session::require_tag(context, "reading the ack-mode of a link", "policymaker");
-    auto const mode = flow::get_ack_mode(api, owner);
-    auto links = flow::get_links_to_restart(api, owner);
-    flow::StoppedLinks stopped;
-    (options.kind == "shovel" ? stopped.shovels : stopped.upstreams).insert(options.name);
-    auto const differences = flow::link_losses(context, api, owner.vhost, stopped);
-    auto const action = mode == "on-confirm"
-                            ? ""
-                            : fmt::format("restart {}, which has ack-mode {} and loses the messages in flight",
-                                          output::escaped(owner_label(owner)), output::escaped(mode));
-    if (context.dry_run()) {
-        note_differences(context, differences, {});
-    } else if (passes_gate(context, action, differences, {})) {
-        links = flow::restart_links(context, api, links);
-    } else {
-        return base::ExitCode::no;
-    }
     std::string page;
     auto list = nlohmann::ordered_json::array();
     for (auto const& link : links) {
@@ -241,6 +217,39 @@ base::ExitCode restart_object(Context& context, ObjectOptions const& options)
            with_changed(context, output::document({{"dry_run", context.dry_run()}, {"links", list}}), !links.empty()));
     auto const runs = [](flow::Link const& link) { return link.state == flow::Link::State::running; };
     return context.dry_run() || std::ranges::all_of(links, runs) ? base::ExitCode::ok : base::ExitCode::no;
+}
+
+ExitStatus restart_object(Context& context, ObjectOptions const& options)
+{
+    session::Management api(context, setup::k_setup_time);
+    flow::Link const owner{.kind = options.kind == "shovel" ? flow::Link::Kind::shovel : flow::Link::Kind::federation,
+                           .vhost = context.settings().vhost,
+                           .name = options.name};
+    session::require_tag(context, "restarting a link", "monitoring");
+    session::require_tag(context, "reading the ack-mode of a link", "policymaker");
+    auto const mode = flow::get_ack_mode(api, owner);
+    auto const links = flow::get_links_to_restart(api, owner);
+    flow::StoppedLinks stopped;
+    (options.kind == "shovel" ? stopped.shovels : stopped.upstreams).insert(options.name);
+    ChangePlan made;
+    auto const plan = [&] {
+        api.allow(context, setup::k_setup_time);
+        auto const differences = flow::link_losses(context, api, owner.vhost, stopped);
+        made = {.differences = differences, .objections = topology::objections_among(differences)};
+        if (mode != "on-confirm") {
+            made.obstacles.push_back({"links", fmt::format("{} has ack-mode {}, and loses the messages in flight",
+                                                           owner_label(owner), mode)});
+        }
+        return made;
+    };
+    auto const preview = [&] {
+        note_differences(context, made.differences,
+                         topology::unaccepted(made.objections, topology::Impact::change, context.accepted()));
+        return answer_links(context, links);
+    };
+    return run_change(context, {.plan = plan, .preview = preview, .apply = [&] {
+                                    return answer_links(context, flow::restart_links(context, api, links));
+                                }});
 }
 
 std::string keys_help(std::string const& word)
@@ -263,7 +272,7 @@ std::shared_ptr<ObjectOptions> add_object_arguments(Command command, std::string
     command.add_text("name", options->name, "NAME", k_object_name_help).required();
     command.add_text("fields", options->assignments, "KEY=VALUE", fields_help);
     command.add_flag("--all-vhosts", options->all_vhosts, "do not keep to the vhost that is given");
-    add_accept(command, options->accepted);
+    add_accept(command);
     return options;
 }
 
@@ -275,8 +284,10 @@ void add_setup_change(Command setup)
     auto const to_set =
         add_object_arguments(setting, "a field as in set-up files, an argument such as x-max-length, a "
                                       "limit, or a setting of a shovel or upstream; KEY=\"\" removes it");
-    setting.add_flag("--replace", to_set->planning.replace,
-                     "delete a queue or exchange that cannot be changed, and declare it again");
+    setting
+        .add_flag("--replace", to_set->planning.replace,
+                  "delete a queue or exchange that cannot be changed, and declare it again")
+        .consent();
     setting.set_examples(
         {{"rmqha setup set user shop password_file=shop.password", "add a user, or change its password"},
          {"rmqha setup set permission shop configure='.*' write='.*' read='.*'", "in the vhost of --vhost"},
@@ -303,6 +314,7 @@ void add_setup_change(Command setup)
     auto const to_restart = std::make_shared<ObjectOptions>();
     restarting.add_choice("kind", to_restart->kind, {"shovel", "upstream"}, "what to restart").required();
     restarting.add_text("name", to_restart->name, "NAME", "name of the shovel or upstream").required();
+    add_accept(restarting, {"links"}, "restart it although that can lose messages");
     restarting.set_examples({{"rmqha setup restart shovel out", "exits 0 once it is running again"}});
     restarting.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, restart_object, to_restart);
 }

@@ -21,7 +21,6 @@ using base::ExitCode;
 struct PlanRequest {
     SetupSource source;
     setup::PlanOptions planning;
-    Accepted accepted;
     OnlyVhosts vhosts;
 };
 
@@ -123,15 +122,16 @@ ExitCode plan(Context& context, PlanRequest const& request)
     auto const files = read_files(context, request.source);
     session::Management api(context, setup::k_setup_time);
     auto const run = prepare(context, api, files, request);
-    auto const code = show_run(context, run, request.accepted);
+    warn_of_messages_hit(context, run.compared.consequences.differences);
+    auto const code = show_run(context, run);
     return code == ExitCode::ok && !run.compared.empty() ? ExitCode::no : code;
 }
 
-ExitCode apply(Context& context, PlanRequest const& request)
+ExitStatus apply(Context& context, PlanRequest const& request)
 {
     auto const files = read_files(context, request.source);
     session::Management api(context, setup::k_setup_time);
-    return apply_run(context, api, prepare(context, api, files, request), request.accepted);
+    return apply_run(context, api, prepare(context, api, files, request));
 }
 
 void add_plan_options(Command command, PlanRequest& request)
@@ -151,9 +151,11 @@ void add_plan_options(Command command, PlanRequest& request)
                      "delete objects missing from the files (only in their vhosts, and of the kinds they define)");
     command.add_flag("--prune-cluster", request.planning.prune_cluster,
                      "like --prune, and also delete vhosts, users and global parameters");
-    command.add_flag("--replace", request.planning.replace,
-                     "delete queues and exchanges that cannot be changed, and declare them again");
-    add_accept(command, request.accepted);
+    command
+        .add_flag("--replace", request.planning.replace,
+                  "delete queues and exchanges that cannot be changed, and declare them again")
+        .consent();
+    add_accept(command);
     command.option("--prune")
         .unused_if(with({command.option("--prune-cluster")}),
                    "--prune-cluster deletes more, in all vhosts; omit that to prune only the files' vhosts")

@@ -19,6 +19,9 @@ void add_pair(Command command, site::PairNames& names);
 /// Throws Error(usage) unless two different contexts are named, and no option names a single cluster or vhost.
 site::PairNames const& checked(Context& context, site::PairNames const& names);
 
+/// For a question: "sites east and west".
+std::string pair_title(site::Pair& pair);
+
 /// For a word of site::verdict_on().
 output::Cell coverage_cell(std::string_view verdict);
 

@@ -13,6 +13,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace rmqha::cmd {
 namespace {
@@ -22,7 +23,6 @@ using base::ExitCode;
 struct SiteSetupOptions {
     site::PairNames names;
     site::SetupOptions setup;
-    Accepted accepted;
     bool only_plans = false;
 };
 
@@ -51,10 +51,24 @@ std::string setup_question(site::Plan const& plan)
     return fmt::format("{}", fmt::join(parts, ", and "));
 }
 
-ExitCode set_up_sites(Context& context, SiteSetupOptions const& options)
+ChangePlan change_plan_of(site::Plan const& plan)
+{
+    ChangePlan made{.question = setup_question(plan),
+                    .differences = plan.link_losses,
+                    .objections = topology::objections_among(plan.link_losses)};
+    made.objections.append_range(plan.definitions.compared.consequences.objections);
+    for (auto const& change : plan.definitions.compared.plan.changes) {
+        if (setup::is_deletion(change)) {
+            made.subjects.insert(title_of(change.before.id));
+        }
+    }
+    return made;
+}
+
+ExitStatus set_up_sites(Context& context, SiteSetupOptions const& options)
 {
     auto wanted = options.setup;
-    wanted.accepted = options.accepted.keys();
+    wanted.accepted = context.accepted();
     wanted.hosts_of = hosts_of;
     site::check(wanted);
     site::Pair pair(context, checked(context, options.names), "site setup");
@@ -72,36 +86,47 @@ ExitCode set_up_sites(Context& context, SiteSetupOptions const& options)
         topology::unaccepted(compared.consequences.objections, topology::Impact::change, wanted.accepted);
     auto const page = site_plan_page(plan, objections, context.console.layout());
     bool const is_possible = plan.obstacles.empty() && compared.plan.obstacles.empty() && objections.empty();
-    if (options.only_plans || context.dry_run() || !is_possible) {
+    auto const preview = [&] {
         answer(context, page, with_changed(context, site_plan_json(plan, objections), false));
-        note_differences(context, plan.link_losses, {});
-        if (!options.only_plans && !context.dry_run()) {
-            throw base::Error(ExitCode::no, "nothing changed: the plan names what is not possible, or needs --accept");
-        }
+        note_differences(context, plan.link_losses,
+                         topology::unaccepted(plan.link_losses, topology::Impact::unknown, wanted.accepted));
         return !is_possible ? ExitCode::partial : options.only_plans && !plan.empty() ? ExitCode::no : ExitCode::ok;
+    };
+    if (options.only_plans) {
+        return preview();
     }
-    if (context.wants_table()) {
+    if (!is_possible && !context.dry_run()) {
+        preview();
+        throw base::Error(ExitCode::no, "nothing changed: the plan names what is not possible, or needs --accept");
+    }
+    if (context.wants_table() && !context.dry_run()) {
         context.console.answer(page);
         context.console.flush();
     }
-    if (!passes_gate(context, setup_question(plan), plan.link_losses, {})) {
-        context.console.note("nothing changed");
-        return ExitCode::no;
-    }
-    site::apply_setup(pair, plan, hosts_of);
-    auto const covered = static_cast<std::size_t>(std::ranges::count_if(plan.queues, &site::QueueCoverage::is_covered));
-    auto const result = covered == 0
-                            ? "no queue is covered"
-                            : fmt::format("probes for {} passed in both directions", base::counted(covered, "queue"));
-    answer(context,
-           "\n" +
-               site_paragraph(fmt::format("{} is the standby of {}; {}", plan.standby.name, plan.active.name, result),
-                              context.console.layout()),
-           with_changed(context, site_plan_json(plan, objections), !plan.empty()));
-    return ExitCode::ok;
+    bool is_first = true;
+    auto const change_plan = [&] {
+        return std::exchange(is_first, false) ? change_plan_of(plan) : change_plan_of(site::plan_setup(pair, wanted));
+    };
+    auto const apply = [&] {
+        site::apply_setup(pair, plan, hosts_of);
+        auto const covered =
+            static_cast<std::size_t>(std::ranges::count_if(plan.queues, &site::QueueCoverage::is_covered));
+        auto const result =
+            covered == 0 ? "no queue is covered"
+                         : fmt::format("probes for {} passed in both directions", base::counted(covered, "queue"));
+        answer(context,
+               "\n" + site_paragraph(
+                          fmt::format("{} is the standby of {}; {}", plan.standby.name, plan.active.name, result),
+                          context.console.layout()),
+               with_changed(context, site_plan_json(plan, objections), !plan.empty()));
+        return ExitCode::ok;
+    };
+    return run_change(
+        context,
+        {.plan = change_plan, .preview = preview, .apply = apply, .cluster = pair_title(pair), .has_own_keys = true});
 }
 
-ExitCode remove_pair(Context& context, site::PairNames const& names)
+ExitStatus remove_pair(Context& context, site::PairNames const& names)
 {
     site::Pair pair(context, checked(context, names), "site remove");
     pair.refresh();
@@ -124,20 +149,19 @@ ExitCode remove_pair(Context& context, site::PairNames const& names)
         context.console.warn(
             fmt::format("{}; it keeps its part, and may have taken over without this site knowing", failure->what()));
     }
-    bool is_complete = !pair.failure(pair.standby());
-    if (!context.dry_run()) {
-        if (!context.confirmed("delete " + what)) {
-            context.console.note("nothing changed");
-            return ExitCode::no;
-        }
-        is_complete = site::apply_removal(pair, changes, hosts_of) && is_complete;
-    }
-    answer(context, site_paragraph((context.dry_run() ? "would delete " : "deleted ") + what, context.console.layout()),
-           output::document({{"dry_run", context.dry_run()},
-                             {"objects", changes.size()},
-                             {"sites", members},
-                             {"changed", !context.dry_run()}}));
-    return is_complete ? ExitCode::ok : ExitCode::partial;
+    auto const report = [&](bool is_complete) {
+        answer(context,
+               site_paragraph((context.dry_run() ? "would delete " : "deleted ") + what, context.console.layout()),
+               with_changed(
+                   context,
+                   output::document({{"dry_run", context.dry_run()}, {"objects", changes.size()}, {"sites", members}}),
+                   true));
+        return is_complete && !pair.failure(pair.standby()) ? ExitCode::ok : ExitCode::partial;
+    };
+    return run_change(context, {.plan = [&] { return ChangePlan{.question = "delete " + what}; },
+                                .preview = [&] { return report(true); },
+                                .apply = [&] { return report(site::apply_removal(pair, changes, hosts_of)); },
+                                .cluster = pair_title(pair)});
 }
 
 void add_setup_options(Command command, SiteSetupOptions& options)
@@ -157,7 +181,7 @@ void add_setup_options(Command command, SiteSetupOptions& options)
                      "or the context's nodes)");
     command.add_text("--standby-uri", options.setup.standby_uris, "URI",
                      "address at which the active site reaches a node of the standby; repeatable");
-    add_accept(command, options.accepted);
+    add_accept(command);
 }
 
 } // namespace

@@ -31,6 +31,11 @@ site::PairNames const& checked(Context& context, site::PairNames const& names)
     return names;
 }
 
+std::string pair_title(site::Pair& pair)
+{
+    return fmt::format("sites {} and {}", pair.active().name(), pair.standby().name());
+}
+
 output::Cell coverage_cell(std::string_view verdict)
 {
     return {std::string(verdict), verdict == "yes"  ? output::Style::good

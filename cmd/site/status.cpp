@@ -16,7 +16,6 @@ enum class SiteFormat { table, json, ndjson, nagios, prometheus };
 struct SiteStatusOptions {
     site::PairNames names;
     site::StatusLimits limits;
-    Accepted accepted;
     base::milliseconds probe_timeout = std::chrono::seconds(10);
     std::optional<SiteFormat> format;
     std::string textfile;
@@ -48,7 +47,7 @@ SiteReport report_of_failure(base::Error const& error, site::PairNames const& na
 SiteReport check_sites(Context& context, SiteStatusOptions const& options)
 {
     auto limits = options.limits;
-    limits.accepted = options.accepted.keys();
+    limits.accepted = context.accepted();
     site::Pair pair(context, checked(context, options.names), "site status");
     pair.refresh();
     bool const probes = !context.dry_run() && !pair.active().session().settings().read_only &&
@@ -110,7 +109,7 @@ void add_site_status(Command site)
     command.add_number("--repeats-max", options->limits.repeats_max, {},
                        "warn when a disaster would repeat more messages of one queue (default 100000)");
     command.add_duration("--probe-timeout", options->probe_timeout, "how long to wait for the probes (default 10s)");
-    add_accept(command, options->accepted, {"default-exchange", "exchange-type", "stream", "transient", "name"},
+    add_accept(command, {"default-exchange", "exchange-type", "stream", "transient", "name"},
                "do not warn about this gap in coverage; repeatable");
     command.set_examples({{"rmqha site status --active east --standby west", "probe every link, and compare the sites"},
                           {"rmqha site status --active east --standby west --format nagios", "as a Nagios plugin"}});

@@ -21,7 +21,6 @@ using nlohmann::ordered_json;
 struct SiteSwitchOptions {
     site::PairNames names;
     site::SwitchOptions wanted;
-    Accepted accepted;
     bool resume = false;
 };
 
@@ -112,12 +111,12 @@ std::string outcome_text(site::Pair& pair, site::Outcome const& outcome)
                                      base::counted(outcome.set_aside, "message"), site::k_set_aside_suffix));
 }
 
-ExitCode run_switch(Context& context, site::Pair& pair, site::Switch const& planned)
+ExitStatus run_switch(Context& context, site::Pair& pair, site::Switch const& planned)
 {
     auto& console = context.console;
     auto const& procedure = planned.procedure;
     auto page = planned.bounds ? bounds_page(context, *planned.bounds) : "";
-    if (procedure.steps.empty() || context.dry_run()) {
+    auto const preview = [&] {
         for (auto const& step : procedure.steps) {
             page += site_paragraph("would " + step.text, console.layout(), 2);
         }
@@ -126,8 +125,11 @@ ExitCode run_switch(Context& context, site::Pair& pair, site::Switch const& plan
         answer(context, procedure.steps.empty() ? site_paragraph(idle, console.layout()) : page,
                with_changed(context, switch_json(context, planned, {}), false));
         return ExitCode::ok;
+    };
+    if (procedure.steps.empty()) {
+        return preview();
     }
-    if (planned.bounds) {
+    if (planned.bounds && !context.dry_run()) {
         if (context.assumes_yes() || ::isatty(STDIN_FILENO) == 0) {
             throw base::Error(
                 ExitCode::usage, "--disaster needs a person at a terminal, and does not take --yes",
@@ -135,26 +137,29 @@ ExitCode run_switch(Context& context, site::Pair& pair, site::Switch const& plan
         }
         console.warn("a switch after a disaster can lose and repeat messages\n" + page.substr(0, page.size() - 1));
     }
-    if (!procedure.question.empty() && !context.confirmed(procedure.question)) {
-        console.note("nothing changed");
-        return ExitCode::no;
-    }
-    auto const outcome = site::run(pair, procedure);
-    answer(context, site_paragraph(outcome_text(pair, outcome), console.layout()),
-           with_changed(context, switch_json(context, planned, outcome), true));
-    if (!outcome.missing_users.empty()) {
-        throw base::Error(
-            ExitCode::partial,
-            fmt::format("{} lacks the users {}", pair.active().title(), fmt::join(outcome.missing_users, ", ")),
-            "Create them there, with their permissions. The switch itself is finished.");
-    }
-    return ExitCode::ok;
+    auto const plan = [&] {
+        return ChangePlan{.question = procedure.question,
+                          .harms = procedure.harms ? procedure.harms() : safety::Harms{}};
+    };
+    auto const apply = [&] {
+        auto const outcome = site::run(pair, procedure);
+        answer(context, site_paragraph(outcome_text(pair, outcome), console.layout()),
+               with_changed(context, switch_json(context, planned, outcome), true));
+        if (!outcome.missing_users.empty()) {
+            throw base::Error(
+                ExitCode::partial,
+                fmt::format("{} lacks the users {}", pair.active().title(), fmt::join(outcome.missing_users, ", ")),
+                "Create them there, with their permissions. The switch itself is finished.");
+        }
+        return ExitCode::ok;
+    };
+    return run_change(context, {.plan = plan, .preview = preview, .apply = apply, .cluster = pair_title(pair)});
 }
 
-ExitCode switch_sites(Context& context, SiteSwitchOptions const& options)
+ExitStatus switch_sites(Context& context, SiteSwitchOptions const& options)
 {
     auto wanted = options.wanted;
-    wanted.accepted = options.accepted.keys();
+    wanted.accepted = context.accepted();
     site::Pair pair(context, checked(context, options.names), "site switch");
     pair.refresh();
     if (options.resume && pair.record().phase == site::Phase::steady && !pair.has_stale_record()) {
@@ -164,11 +169,11 @@ ExitCode switch_sites(Context& context, SiteSwitchOptions const& options)
     return run_switch(context, pair, site::plan_switch(pair, wanted));
 }
 
-ExitCode rejoin_site(Context& context, SiteSwitchOptions const& options)
+ExitStatus rejoin_site(Context& context, SiteSwitchOptions const& options)
 {
     site::Pair pair(context, checked(context, options.names), "site rejoin");
     pair.refresh();
-    return run_switch(context, pair, {site::plan_rejoin(pair, options.accepted.keys())});
+    return run_switch(context, pair, {site::plan_rejoin(pair, context.accepted())});
 }
 
 } // namespace
@@ -176,21 +181,27 @@ ExitCode rejoin_site(Context& context, SiteSwitchOptions const& options)
 void add_site_switch(Command site)
 {
     constexpr char const* k_accept_help = "override the safety check with this key; repeatable";
+    auto const with_loss_keys = [](std::vector<std::string> keys) {
+        keys.append_range(safety::loss_keys());
+        return keys;
+    };
     auto options = std::make_shared<SiteSwitchOptions>();
     auto& wanted = options->wanted;
     auto const command = site.add_command("switch", "Make the standby the active site");
     add_pair(command, options->names);
-    auto const disaster = command.add_flag("--disaster", wanted.disaster,
-                                           "the active site is lost: go on with the copies; asks at a terminal");
-    command.add_flag("--force", wanted.force, "give the active site up even if it answers").needs(disaster);
+    auto const disaster = command
+                              .add_flag("--disaster", wanted.disaster,
+                                        "the active site is lost: go on with the copies; asks at a terminal")
+                              .consent();
+    command.add_flag("--force", wanted.force, "give the active site up even if it answers").consent().needs(disaster);
     command.add_text("--fence-hook", wanted.fence_hook, "COMMAND",
                      "shell command to run before the old site is fenced");
     command.add_text("--hook", wanted.hook, "COMMAND",
                      "shell command that moves the clients, run once the new site admits them");
     command.add_duration("--hook-timeout", wanted.hook_timeout, "longest time for each hook (default 5m)");
-    add_accept(command, options->accepted,
-               {"stream", "transient", "name", site::k_foreign_links_key, site::k_unfenced_key, "max-length",
-                "max-length-bytes"},
+    add_accept(command,
+               with_loss_keys({"stream", "transient", "name", site::k_foreign_links_key, site::k_unfenced_key,
+                               "max-length", "max-length-bytes"}),
                k_accept_help);
     add_resume(command, options->resume);
     command.set_examples({{"rmqha site switch --active east --standby west --hook ./move-dns",
@@ -206,7 +217,7 @@ void add_site_switch(Command site)
     auto rejoining = std::make_shared<SiteSwitchOptions>();
     auto const rejoin = site.add_command("rejoin", "Make a site that is back after a disaster the standby");
     add_pair(rejoin, rejoining->names);
-    add_accept(rejoin, rejoining->accepted, {"max-length", "max-length-bytes"}, k_accept_help);
+    add_accept(rejoin, with_loss_keys({"max-length", "max-length-bytes"}), k_accept_help);
     rejoin.set_examples(
         {{"rmqha site rejoin --active west --standby east", "fence east, and deliver its late messages at west"}});
     rejoin.set_action({needs::k_sites | Need::publishing, Effect::changes, Scope::sites}, rejoin_site, rejoining);

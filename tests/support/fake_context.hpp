@@ -26,7 +26,7 @@ public:
     base::Credentials const& credentials() override { return m_credentials; }
     output::Format format() const override { return output::Format::table; }
     bool dry_run() const override { return false; }
-    bool confirmed(std::string const& /*question*/) override { return true; }
+    cmd::Confirmation& confirmation() override { return m_confirmation; }
     base::TimePoint deadline(base::milliseconds default_time) override
     {
         auto const time = given_deadline.value_or(default_time);
@@ -41,6 +41,7 @@ private:
     ManualClock m_clock;
     config::Settings m_settings;
     base::Credentials m_credentials;
+    cmd::Confirmation m_confirmation{[](std::string const& /*question*/) { return true; }, false, {}};
 };
 
 } // namespace rmqha::test

@@ -27,7 +27,8 @@ std::string flags_decision(maintenance::FlagFacts const& facts, std::vector<std:
 {
     auto const decision = maintenance::enable_flags_step(facts, named, tried);
     if (auto const* const step = std::get_if<procedure::Step>(&decision)) {
-        return (step->loss.empty() ? "enable " : "ask for ") + step->reason;
+        CHECK_FALSE(step->loss.empty()); // which makes it a question
+        return "enable " + step->reason;
     }
     if (auto const* const stuck = std::get_if<procedure::Stuck>(&decision)) {
         return stuck->node + ": " + stuck->reason;
@@ -37,13 +38,13 @@ std::string flags_decision(maintenance::FlagFacts const& facts, std::vector<std:
 
 } // namespace
 
-TEST_CASE("Khepri and experimental flags are enabled only by name, after a question", "[maintenance]")
+TEST_CASE("Khepri and experimental flags are enabled only by name, and all after a question", "[maintenance]")
 {
     auto facts = upgraded_cluster();
     CHECK(flags_decision(facts) == "enable new, newer");
     CHECK(flags_decision(facts, {"khepri_db", "new"}) == "enable new");
-    CHECK(flags_decision(facts, {"khepri_db", "old"}) == "ask for khepri_db");
-    CHECK(flags_decision(facts, {"risky"}) == "ask for risky");
+    CHECK(flags_decision(facts, {"khepri_db", "old"}) == "enable khepri_db");
+    CHECK(flags_decision(facts, {"risky"}) == "enable risky");
     CHECK(flags_decision(facts, {"old"}) == "done");
     CHECK_THAT(test::error_of([&] { flags_decision(facts, {"khepri"}); }).what(), Contains("no feature flag"));
     for (auto& node : facts.nodes.nodes) {

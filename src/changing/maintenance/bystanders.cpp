@@ -1,21 +1,26 @@
 #include "maintenance/bystanders.hpp"
 
+#include "safety/observation.hpp"
+
 #include <utility>
 
 namespace rmqha::maintenance {
 
-Bystanders::Bystanders(session::Session& session, std::function<bool(std::string const&)> confirm)
-    : m_gate(session), m_mirrors(session), m_confirm(std::move(confirm))
+Bystanders::Bystanders(session::Session& session, std::set<std::string> accepted)
+    : m_session(session), m_gate(session), m_mirrors(session), m_accepted(std::move(accepted))
 {
 }
 
-bool Bystanders::may_disturb(safety::StopFacts const& facts, safety::StopQuestion const& step,
-                             std::string const& action)
+safety::Harms Bystanders::unaccepted_losses(safety::StopFacts const& facts, safety::StopQuestion const& step)
 {
-    m_facts = m_gate.complete(facts, {step});
     m_step = step;
-    auto const news = m_gate.announce(safety::harms_of(m_facts, step));
-    return news.empty() || m_confirm(safety::with_losses(action, news));
+    auto const harms = safety::await_consumers(m_session, m_accepted, [&, is_first = true]() mutable {
+        m_facts =
+            m_gate.complete(std::exchange(is_first, false) ? facts : safety::collect_stop_facts(m_session), {step});
+        return safety::harms_of(m_facts, step);
+    });
+    m_gate.announce(harms);
+    return safety::unaccepted(harms, m_accepted);
 }
 
 void Bystanders::record(safety::Disturbance disturbance)

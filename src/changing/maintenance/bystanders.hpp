@@ -3,7 +3,7 @@
 #include "safety/gate.hpp"
 #include "safety/replicas.hpp"
 
-#include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,22 +12,23 @@ namespace rmqha::maintenance {
 /// What taking nodes out of service, one after the other, costs other clients. Not thread-safe.
 class Bystanders {
 public:
-    /// `confirm` asks the user a question, and may throw. `session` must outlive it.
-    Bystanders(session::Session& session, std::function<bool(std::string const& question)> confirm);
+    /// `accepted`: keys of --accept. `session` must outlive it.
+    Bystanders(session::Session& session, std::set<std::string> accepted);
 
     safety::Gate& gate() noexcept { return m_gate; }
     safety::MirrorSync& mirrors() noexcept { return m_mirrors; }
 
-    /// Right before a step: warns of what it newly costs, and asks if that is messages. `facts` have just been
-    /// collected. `action` is the step in words: "stop rabbit@a".
-    bool may_disturb(safety::StopFacts const& facts, safety::StopQuestion const& step, std::string const& action);
+    /// Right before a step: gives consumers time, warns of what the step newly costs, and returns the losses that are
+    /// not accepted. `facts` have just been collected.
+    safety::Harms unaccepted_losses(safety::StopFacts const& facts, safety::StopQuestion const& step);
     /// Notes that this is done to the nodes of the step that was allowed last.
     void record(safety::Disturbance disturbance);
 
 private:
+    session::Session& m_session;
     safety::Gate m_gate;
     safety::MirrorSync m_mirrors;
-    std::function<bool(std::string const&)> m_confirm;
+    std::set<std::string> m_accepted;
     safety::StopFacts m_facts;
     safety::StopQuestion m_step;
 };

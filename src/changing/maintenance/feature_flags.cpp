@@ -111,6 +111,7 @@ procedure::Decision enabling_step(std::vector<FeatureFlag> flags, recover::Node 
                         : "is experimental, and cannot be disabled again";
     } else {
         std::erase_if(flags, needs_opt_in);
+        step.loss = "cannot be undone, and rules out a rollback to an earlier version";
     }
     for (auto const& flag : flags) {
         step.commands.push_back(enabling_command(flag, node.name));

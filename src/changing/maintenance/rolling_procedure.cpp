@@ -80,22 +80,23 @@ public:
     }
 
 private:
-    bool may_stop(std::string const& node)
+    std::optional<Stuck> objection_to_stop(std::string const& node)
     {
-        return m_rolling.bystanders.may_disturb(m_facts.brokers, {.nodes = {node}}, "stop " + node);
+        auto const losses = m_rolling.bystanders.unaccepted_losses(m_facts.brokers, {.nodes = {node}});
+        if (losses.empty()) {
+            return std::nullopt;
+        }
+        return Stuck{node, "it was not stopped, because that can lose " + safety::losses_text(losses),
+                     fmt::format("Run the same command again later. To go ahead anyway, add {}.",
+                                 safety::accept_option(losses))};
     }
 
-    static Stuck declined(std::string const& node)
-    {
-        return {node, "it was not stopped, because that would lose messages", ""};
-    }
-
-    /// After a question that has stood for long, everything is checked again.
+    /// After a long wait for consumers, everything is checked again.
     procedure::Decision pass_gate(procedure::Step const& step)
     {
         auto const asked = m_world.clock.now();
-        if (!may_stop(step.node)) {
-            return declined(step.node);
+        if (auto const objection = objection_to_stop(step.node)) {
+            return *objection;
         }
         if (m_world.clock.now() - asked > k_election_time) {
             return procedure::Wait{step.node, "checking the cluster again"};
@@ -260,10 +261,10 @@ private:
         try {
             m_rolling.bystanders.record(safety::Disturbance::drain);
             auto const load = drain(node, drain_world());
-            auto doubt = lasting_doubt_about(node, load);
-            if (doubt || !may_stop(node)) { // its classic queues have gone on taking messages
+            // Its classic queues have gone on taking messages.
+            if (auto doubt = lasting_doubt_about(node, load).or_else([&] { return objection_to_stop(node); })) {
                 give_back(node);
-                return doubt.value_or(declined(node));
+                return doubt;
             }
             m_rolling.bystanders.record(safety::Disturbance::stop);
             m_rolling.note(node + ": stopping");

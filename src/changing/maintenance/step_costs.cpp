@@ -10,8 +10,8 @@
 
 namespace rmqha::maintenance {
 
-StepCosts::StepCosts(session::Session& session, UncheckedQueues unchecked)
-    : m_session(session), m_unchecked(unchecked), m_gate(session)
+StepCosts::StepCosts(session::Session& session, UncheckedQueues unchecked, std::set<std::string> accepted)
+    : m_session(session), m_unchecked(unchecked), m_accepted(std::move(accepted)), m_gate(session)
 {
 }
 
@@ -19,15 +19,24 @@ std::string StepCosts::of(procedure::Step const& step)
 {
     constexpr auto k_timeout = std::chrono::seconds(5);
     auto const nodes = procedure::nodes_stopped_by(step);
+    m_losses.clear();
     if (nodes.empty()) {
         return {};
     }
-    auto harms = safety::deletions_by(m_session, {.nodes = nodes}, {.timeout = k_timeout});
-    std::erase_if(harms, [&](auto const& harm) { return step.dead_queues.contains({harm.vhost, harm.queue}); });
+    auto const harms = safety::await_consumers(m_session, m_accepted, [&] {
+        auto found = safety::deletions_by(m_session, {.nodes = nodes}, {.timeout = k_timeout});
+        std::erase_if(found, [&](auto const& harm) { return step.dead_queues.contains({harm.vhost, harm.queue}); });
+        return found;
+    });
     m_gate.announce(harms);
     auto const losses = safety::losses_among(harms);
-    if (std::ranges::any_of(losses, safety::is_unchecked)) {
-        return m_unchecked == UncheckedQueues::are_a_loss ? safety::losses_text(losses) : "";
+    bool const is_unchecked = std::ranges::any_of(losses, safety::is_unchecked);
+    if (is_unchecked && m_unchecked == UncheckedQueues::are_a_warning) {
+        return {};
+    }
+    m_losses = losses;
+    if (is_unchecked) {
+        return safety::losses_text(losses);
     }
     if (!m_replicas) {
         m_replicas = safety::replicas_of(health::Snapshots(m_session, {}).take(m_session.clock.now() + k_timeout));

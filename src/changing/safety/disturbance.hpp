@@ -45,6 +45,7 @@ struct Loss {
     base::Told<std::uint64_t> messages{};
     bool certain = true;            ///< else they may be lost, and `messages` is the most
     bool awaits_statistics = false; ///< the broker's next statistics may rule it out
+    bool has_consumers = false;     ///< they may take the messages soon
 };
 
 /// "500 messages", "up to 500 messages", "an unknown number of messages".

@@ -1,5 +1,6 @@
 #include "safety/gate.hpp"
 
+#include "base/poll.hpp"
 #include "base/units.hpp"
 #include "output/console.hpp"
 #include "safety/losses.hpp"
@@ -75,11 +76,50 @@ void Gate::record(StopFacts const& facts, StopQuestion const& step)
     }
 }
 
-std::string with_losses_of_closing(session::Session& session, std::string const& question,
-                                   std::set<std::string> const& users,
-                                   std::function<bool(management::ClientConnection const&)> const& closes)
+Harms await_consumers(session::Session& session, std::set<std::string> const& accepted,
+                      std::function<Harms()> const& observe)
 {
-    return with_losses(question, Gate(session).announce(deletions_by_closing(session, users, closes)));
+    constexpr auto k_stall_time = std::chrono::seconds(12); // two rounds of the broker's statistics
+    constexpr auto k_longest_wait = std::chrono::minutes(5);
+    auto& clock = session.clock;
+    Harms harms;
+    std::optional<std::uint64_t> fewest;
+    auto progress = clock.now();
+    base::poll_until({clock, session.stop, clock.now() + k_longest_wait, std::chrono::seconds(1)}, [&] {
+        harms = observe();
+        auto const losses = unaccepted(harms, accepted);
+        if (losses.empty() || !std::ranges::all_of(losses, [](auto const& one) { return one.loss->has_consumers; })) {
+            return true;
+        }
+        std::uint64_t count = 0;
+        for (auto const& one : losses) {
+            count += one.loss->messages.lower_bound();
+        }
+        if (!fewest) {
+            session.console.note("waiting for consumers to take " + losses_text(losses));
+        }
+        if (!fewest || count < *fewest) {
+            fewest = count;
+            progress = clock.now();
+        }
+        return clock.now() - progress >= k_stall_time;
+    });
+    return harms;
+}
+
+std::vector<topology::Obstacle> obstacles_of(Harms const& losses)
+{
+    std::map<std::string, Harms> by_key;
+    for (auto const& harm : losses) {
+        by_key[key_of(harm.loss->cause)].push_back(harm);
+    }
+    std::vector<topology::Obstacle> obstacles;
+    for (auto const& [key, same] : by_key) {
+        auto const& remedy = same.front().remedy;
+        obstacles.push_back({key, "this can lose " + losses_text(same),
+                             remedy.empty() ? "" : fmt::format("To avoid the loss: {}.", remedy)});
+    }
+    return obstacles;
 }
 
 Harms unaccepted(Harms harms, std::set<std::string> const& accepted)

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "management/clients.hpp"
 #include "safety/harms.hpp"
+#include "topology/difference.hpp"
 
 #include <functional>
 #include <map>
@@ -43,14 +43,15 @@ private:
     Harms m_losses;
 };
 
-/// For a command that closes those of the current connections that `closes` chooses, among other things: warns of what
-/// that deletes, and returns the command's question with the losses. `users`: those whom they are known to belong to.
-std::string with_losses_of_closing(session::Session& session, std::string const& question,
-                                   std::set<std::string> const& users,
-                                   std::function<bool(management::ClientConnection const&)> const& closes);
+/// Calls `observe` until its losses are all accepted, or one of the others is not being consumed, or their number has
+/// stopped falling. Returns its last result. Throws Interrupted.
+Harms await_consumers(session::Session& session, std::set<std::string> const& accepted,
+                      std::function<Harms()> const& observe);
 
 /// The losses whose keys are not among these. Pure.
 Harms unaccepted(Harms harms, std::set<std::string> const& accepted);
+/// One for each key of these losses. Pure.
+std::vector<topology::Obstacle> obstacles_of(Harms const& losses);
 /// "--accept a,b" for these losses. Pure.
 std::string accept_option(Harms const& losses);
 

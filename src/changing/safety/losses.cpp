@@ -108,15 +108,21 @@ private:
     {
         bool const counts = loss.has_value() || (code != k_queue_exclusive && code != k_consumer_auto_ack &&
                                                  restarts_node(m_question, m_queue.leader));
-        m_losses.objections.push_back(
-            {.code = code,
-             .severity = m_question.strict && counts ? health::Severity::critical : health::Severity::warning,
-             .object = health::queue_label(m_queue),
-             .reason = std::move(reason),
-             .remedy = std::move(remedy),
-             .vhost = m_queue.vhost,
-             .queue = m_queue.name,
-             .loss = loss});
+        bool const is_refused =
+            loss && m_question.accepted_losses && !m_question.accepted_losses->contains(key_of(loss->cause));
+        if (loss) {
+            loss->has_consumers = loss->cause != LossCause::unroutable && !m_use.consumers.known().empty();
+        }
+        m_losses.objections.push_back({.code = code,
+                                       .severity = is_refused || (m_question.strict && counts)
+                                                       ? health::Severity::critical
+                                                       : health::Severity::warning,
+                                       .object = health::queue_label(m_queue),
+                                       .reason = std::move(reason),
+                                       .remedy = std::move(remedy),
+                                       .vhost = m_queue.vhost,
+                                       .queue = m_queue.name,
+                                       .loss = loss});
     }
 
     /// Of all that the queue holds; nothing if it is empty.

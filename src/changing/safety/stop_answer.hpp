@@ -40,6 +40,8 @@ struct StopQuestion {
     Disturbance disturbance = Disturbance::stop;
     bool ends_containers = false;        ///< the nodes really stop, which deletes the data of some containers
     std::set<std::string> connections{}; ///< of close_connections: only these, which are on `nodes`
+    /// If given, a loss is a no unless its key is among these.
+    std::optional<std::set<std::string>> accepted_losses{};
 };
 
 /// One of the nodes, and what its stop does in any case.

@@ -95,21 +95,13 @@ void save_new_passwords(session::Session& session, std::vector<Account> const& u
     }
 }
 
-bool delete_guest(session::Session& session, Account const& admin,
-                  std::function<bool(std::string const&)> const& confirmed)
+bool delete_guest(session::Session& session, Account const& admin)
 {
     base::Credentials const credentials{.user = admin.name, .password = admin.password};
     session::Management api(session, session.settings(), credentials, session.deadline(k_setup_time));
     api.get(management::path::k_whoami, management::read_whoami, fmt::format("login as \"{}\"", admin.name));
     auto const users = api.get(management::path::k_users, management::read_users, "users");
     if (!std::ranges::contains(users, "guest", &User::name)) {
-        return false;
-    }
-    auto const connections = get_usage(api).by_user;
-    auto const count = connections ? fmt::format("{}", connections->contains("guest") ? connections->at("guest") : 0)
-                                   : "an unknown number of";
-    if (!confirmed(fmt::format("delete user \"guest\", who has {} connections", count))) {
-        session.console.note("user \"guest\" is still there");
         return false;
     }
     auto const written =

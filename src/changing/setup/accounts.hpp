@@ -35,9 +35,8 @@ Desired desired_accounts(std::vector<Account> const& users, ClusterState const& 
 /// Writes the generated passwords. Call it before the users are created, so that no password is lost.
 void save_new_passwords(session::Session& session, std::vector<Account> const& users);
 
-/// Deletes "guest" while logged in as `admin`, so that nobody is locked out. Returns false if there is no such user, or
-/// the question is declined. Throws Error.
-bool delete_guest(session::Session& session, Account const& admin,
-                  std::function<bool(std::string const&)> const& confirmed);
+/// Deletes "guest" while logged in as `admin`, so that nobody is locked out. Returns false if there is no such user.
+/// Throws Error.
+bool delete_guest(session::Session& session, Account const& admin);
 
 } // namespace rmqha::setup

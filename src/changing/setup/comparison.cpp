@@ -243,8 +243,9 @@ SetupComparison compare_with_cluster(session::Session& session, session::Managem
     }
     compared.consequences = consequences_of(compared.plan, compared.policies.changes, actual, checkpoint);
     for (auto const& [vhost, links] : stopped_links(compared, actual)) {
-        std::ranges::move(flow::link_losses(session, api, vhost, links),
-                          std::back_inserter(compared.consequences.differences));
+        auto const losses = flow::link_losses(session, api, vhost, links);
+        compared.consequences.differences.append_range(losses);
+        compared.consequences.objections.append_range(topology::objections_among(losses));
     }
     return compared;
 }

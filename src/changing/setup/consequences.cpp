@@ -299,7 +299,15 @@ Consequences consequences_of(Plan const& plan, std::vector<policy::Change> const
     }
     add_inexact_bindings(plan, actual.setup, all.differences);
     add_lifted_restrictions(plan, actual, all.differences);
-    all.objections = topology::unaccepted_unknowns(all.differences, {});
+    std::set<std::pair<std::string, topology::Object>> replaced;
+    for (auto const& [vhost, part] : plans) {
+        for (auto const* const object : part.replaced) {
+            replaced.emplace(vhost, name_of(object->id));
+        }
+    }
+    all.objections = topology::objections_among(all.differences, [&](Difference const& one) {
+        return replaced.contains({one.vhost, one.object}) || topology::is_stated_by(policies, one);
+    });
     return all;
 }
 

@@ -20,8 +20,8 @@ struct Consequences {
     std::set<std::string> late_policies{};
 };
 
-/// Compares each vhost as it is with the states that it passes and with its last one. What is not known about an
-/// existing object is an objection. Pure; nearly linear in the size of the vhosts that change.
+/// Compares each vhost as it is with the states that it passes and with its last one. The objections are those of
+/// topology::objections_among(). Pure; nearly linear in the size of the vhosts that change.
 Consequences consequences_of(
     Plan const& plan, std::vector<policy::Change> const& policies, ClusterState const& actual,
     policy::Checkpoint const& checkpoint = [] {});

@@ -154,9 +154,8 @@ Procedure plan_rejoin(Pair& pair, std::set<std::string> const& accepted)
         throw base::Error(base::ExitCode::no, fmt::format("the switch to {} is not finished", active.title()),
                           fmt::format("Run `{}`.", pair.command("switch --resume")));
     }
-    procedure.question =
-        with_losses_of_fence(lost, fence_scope(pair.record(), pair.record().standby(), lost.user()),
-                             fmt::format("fence {}, set its messages aside, and make it the standby", lost.title()));
+    procedure.question = fmt::format("fence {}, set its messages aside, and make it the standby", lost.title());
+    procedure.harms = harms_of_fence(lost, fence_scope(pair.record(), pair.record().standby(), lost.user()));
     procedure.steps = {fence_step(pair, lost),
                        {"set-aside", fmt::format("move its messages to queues named QUEUE{}", k_set_aside_suffix),
                         [&](Outcome& outcome) {

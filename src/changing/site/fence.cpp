@@ -8,7 +8,7 @@
 #include "management/fields.hpp"
 #include "management/users.hpp"
 #include "output/console.hpp"
-#include "safety/gate.hpp"
+#include "safety/observation.hpp"
 #include "site/site.hpp"
 
 #include <nlohmann/json.hpp>
@@ -250,11 +250,13 @@ std::set<std::string> unfence(Site& site, FenceScope const& scope, std::vector<P
     return missing;
 }
 
-std::string with_losses_of_fence(Site& site, FenceScope const& scope, std::string const& question)
+std::function<safety::Harms()> harms_of_fence(Site& site, FenceScope scope)
 {
-    return safety::with_losses_of_closing(
-        site.session(), question, users_of(open_permissions(site, scope)),
-        [&](flow::Connection const& one) { return scope.includes(one.vhost, one.user) && !is_internal(one); });
+    return [&site, scope = std::move(scope)] {
+        return safety::deletions_by_closing(
+            site.session(), users_of(open_permissions(site, scope)),
+            [&](flow::Connection const& one) { return scope.includes(one.vhost, one.user) && !is_internal(one); });
+    };
 }
 
 Clients get_clients(Site& site, FenceScope const& scope)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "safety/harms.hpp"
 #include "setup/setup.hpp"
 #include "site/record.hpp"
 
@@ -39,8 +40,8 @@ void grant(Site& site, Permission const& permission);
 /// empty permissions. Throws Error.
 void fence(Site& site, FenceScope const& scope);
 
-/// Warns of the queues that go with the clients of a fence, and returns the question with their messages.
-std::string with_losses_of_fence(Site& site, FenceScope const& scope, std::string const& question);
+/// What closing the connections of a fence costs their clients, each time that it is called. `site` must outlive it.
+std::function<safety::Harms()> harms_of_fence(Site& site, FenceScope scope);
 
 /// Grants the permissions, and reads them back. Returns the users that the site does not have. Throws Error.
 std::set<std::string> unfence(Site& site, FenceScope const& scope, std::vector<Permission> const& permissions);

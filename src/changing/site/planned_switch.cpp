@@ -71,8 +71,8 @@ std::uint64_t check_queues(Handover const& handover, Plan const& plan)
     return messages;
 }
 
-/// Everything that can be known before the clients are cut off. Returns the question to ask.
-std::string check_readiness(Handover const& handover)
+/// Everything that can be known before the clients are cut off. Fills in the question, and the harms.
+void check_readiness(Handover const& handover, Procedure& procedure)
 {
     auto& pair = handover.pair;
     auto const& record = pair.record();
@@ -101,11 +101,10 @@ std::string check_readiness(Handover const& handover)
     for (auto const& kept : kept_by_plugins(plan)) {
         pair.session().console.warn(fmt::format("{} stay at {}", kept, handover.from.title()));
     }
-    return with_losses_of_fence(handover.from, scope,
-                                fmt::format("disconnect the clients of {}, and move about {} to {}{}",
-                                            handover.from.title(),
-                                            base::counted(check_queues(handover, plan), "message"), handover.to.title(),
-                                            delayed_messages_left(handover.from, record)));
+    procedure.question = fmt::format("disconnect the clients of {}, and move about {} to {}{}", handover.from.title(),
+                                     base::counted(check_queues(handover, plan), "message"), handover.to.title(),
+                                     delayed_messages_left(handover.from, record));
+    procedure.harms = harms_of_fence(handover.from, scope);
 }
 
 /// Also declares what clients have declared since the last setup.
@@ -166,10 +165,12 @@ Switch plan_planned_switch(Handover const& handover)
         return {procedure};
     }
     if (!is_decided) {
-        procedure.question =
-            phase == Phase::steady
-                ? check_readiness(handover)
-                : fmt::format("undo the unfinished switch, and move everything back to {}", handover.to.title());
+        if (phase == Phase::steady) {
+            check_readiness(handover, procedure);
+        } else {
+            procedure.question =
+                fmt::format("undo the unfinished switch, and move everything back to {}", handover.to.title());
+        }
         steps.push_back(decision_step(handover, Phase::switching));
     } else if (pair.has_stale_record()) {
         steps.push_back(phase_step(pair, phase, "record the switch at both sites"));

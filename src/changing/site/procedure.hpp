@@ -1,5 +1,6 @@
 #pragma once
 
+#include "safety/harms.hpp"
 #include "site/pair.hpp"
 
 #include <functional>
@@ -22,10 +23,11 @@ struct Step {
 
 /// A switch or a rejoin, from where the record says that it stands. Its steps refer to the pair that it was made for.
 struct Procedure {
-    std::string target;         ///< the site that is active afterwards
-    std::vector<Step> steps{};  ///< none: there is nothing to do
-    std::vector<Site*> sites{}; ///< that it locks
-    std::string question{};     ///< empty if it was agreed to in an earlier run
+    std::string target;                     ///< the site that is active afterwards
+    std::vector<Step> steps{};              ///< none: there is nothing to do
+    std::vector<Site*> sites{};             ///< that it locks
+    std::string question{};                 ///< empty if it was agreed to in an earlier run
+    std::function<safety::Harms()> harms{}; ///< of its fence, now; null as the question is empty
 };
 
 /// Takes the steps under the lock, with a note and a journal line for each. Throws Error, whose hint says how to go on.

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 namespace rmqha::topology {
 
@@ -230,27 +231,32 @@ std::vector<Difference> unaccepted(std::vector<Difference> differences, Impact l
     return differences;
 }
 
-std::vector<Difference> unaccepted_unknowns(std::vector<Difference> differences, std::set<std::string> const& accepted)
+std::vector<Difference> objections_among(std::vector<Difference> differences,
+                                         std::function<bool(Difference const&)> const& is_stated)
 {
-    std::erase_if(differences, [](Difference const& one) { return one.impact != Impact::unknown; });
-    return unaccepted(std::move(differences), Impact::unknown, accepted);
+    constexpr std::array k_limits{"max-length", "max-length-bytes", "max-age", "message-ttl",
+                                  "expires",    "delivery-limit",   "overflow"};
+    std::erase_if(differences, [&](Difference const& one) {
+        bool const is_lasting = one.text.starts_with(one.change); // not only while the change is being made
+        bool const is_intended =
+            one.key == "route" || one.key == "replace" ||
+            (is_stated && is_lasting && std::ranges::contains(k_limits, one.key) && is_stated(one));
+        return one.impact < Impact::unknown || (one.impact == Impact::loss && is_intended);
+    });
+    return differences;
 }
 
-std::string risk_text(std::vector<Difference> const& differences)
+std::vector<Obstacle> obstacles_of(std::vector<Difference> differences)
 {
-    std::set<std::pair<std::string, Object>> objects;
+    std::ranges::stable_sort(differences, std::greater(), &Difference::impact);
+    std::vector<Obstacle> obstacles;
     for (auto const& one : differences) {
-        if (one.impact == Impact::loss) {
-            objects.emplace(one.vhost, one.object);
-        }
+        obstacles.push_back({one.key, fmt::format("{}: {}", title_of(one.object), one.text), one.remedy});
     }
-    return objects.empty()
-               ? ""
-               : fmt::format("risk losing messages of {}{}", title_of(objects.begin()->second),
-                             objects.size() > 1 ? " and " + base::counted(objects.size() - 1, "other object") : "");
+    return obstacles;
 }
 
-void refuse(std::vector<Difference> const& obstacles)
+void refuse_obstacles(std::vector<Obstacle> const& obstacles, char const* outcome)
 {
     if (obstacles.empty()) {
         return;
@@ -259,14 +265,17 @@ void refuse(std::vector<Difference> const& obstacles)
     for (auto const& one : obstacles) {
         keys.insert(one.key);
     }
-    auto const& first = *std::ranges::max_element(obstacles, {}, &Difference::impact);
-    throw base::Error(base::ExitCode::no,
-                      fmt::format("{}: {}{}", title_of(first.object), first.text,
-                                  obstacles.size() == 1 ? ""
-                                                        : fmt::format(" (and {})", base::counted(obstacles.size() - 1,
-                                                                                                 "other objection"))),
-                      fmt::format("Nothing was changed. {}{}To go ahead anyway, add --accept {}.", first.remedy,
+    auto const& first = obstacles.front();
+    auto const others =
+        obstacles.size() == 1 ? "" : fmt::format(" (and {})", base::counted(obstacles.size() - 1, "other objection"));
+    throw base::Error(base::ExitCode::no, first.text + others,
+                      fmt::format("{} {}{}To go ahead anyway, add --accept {}.", outcome, first.remedy,
                                   first.remedy.empty() ? "" : " ", fmt::join(keys, " --accept ")));
+}
+
+void refuse(std::vector<Difference> const& obstacles)
+{
+    refuse_obstacles(obstacles_of(obstacles), "Nothing was changed.");
 }
 
 } // namespace rmqha::topology

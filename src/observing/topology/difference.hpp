@@ -2,6 +2,7 @@
 
 #include "topology/model.hpp"
 
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -48,13 +49,23 @@ std::vector<Difference> unaccepted(std::vector<Difference> differences, Impact l
                                    std::set<std::string> const& accepted);
 bool is_accepted(std::string const& key, std::set<std::string> const& accepted);
 
-/// For commands whose losses are what the user asks for: only what is unknown has to be accepted.
-std::vector<Difference> unaccepted_unknowns(std::vector<Difference> differences, std::set<std::string> const& accepted);
+/// Those that need --accept: what is unknown, and each loss that the change is not for. It is for the routes that it
+/// removes and the objects that it replaces, and for the limits of which `is_stated` says so; that may be null.
+std::vector<Difference> objections_among(std::vector<Difference> differences,
+                                         std::function<bool(Difference const&)> const& is_stated = {});
 
-/// The losses as a part of a question: `risk losing messages of queue "a" and 2 more`. Empty when there are none.
-std::string risk_text(std::vector<Difference> const& differences);
+/// What keeps a change from being made until --accept names its key.
+struct Obstacle {
+    std::string key;
+    std::string text;     ///< with its object
+    std::string remedy{}; ///< a full sentence, or empty
+};
+/// The gravest first.
+std::vector<Obstacle> obstacles_of(std::vector<Difference> differences);
 
-/// Throws Error(no) that names these differences and their keys, unless there are none.
+/// Throws Error(no) that names the first of them and all their keys, unless there are none. `outcome`: a sentence.
+void refuse_obstacles(std::vector<Obstacle> const& obstacles, char const* outcome);
+/// The same for differences, before anything was changed.
 void refuse(std::vector<Difference> const& obstacles);
 
 } // namespace rmqha::topology

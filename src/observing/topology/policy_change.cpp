@@ -206,6 +206,21 @@ PolicyEffects effects_of(Topology const& topology, std::vector<policy::Change> c
     return changes.empty() ? PolicyEffects{} : PolicyWalk(topology, changes, checkpoint).effects();
 }
 
+bool is_stated_by(std::vector<policy::Change> const& changes, Difference const& difference)
+{
+    return std::ranges::any_of(changes, [&](policy::Change const& one) {
+        if (one.kind == policy::ChangeKind::remove || one.after.vhost != difference.vhost ||
+            !one.after.definition.contains(difference.key)) {
+            return false;
+        }
+        try {
+            return policy::Pattern(one.after.pattern).matches(difference.object.name);
+        } catch (base::Error const&) { // it is not known what it matches
+            return false;
+        }
+    });
+}
+
 std::set<std::string> relinked_exchanges(Topology const& topology, std::vector<policy::Change> const& changes)
 {
     Policies const before(topology.version, topology.vhost, topology.policies);
