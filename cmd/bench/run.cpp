@@ -74,7 +74,7 @@ public:
         if (m_file.is_open() && m_file) {
             m_file << bench::csv_line(interval) << std::flush;
             if (!m_file) {
-                m_console.warn(fmt::format("\"{}\": writing failed; the run continues", m_path));
+                m_console.warn_incomplete(fmt::format("\"{}\": writing failed; the run continues", m_path));
             }
         }
     }

@@ -176,7 +176,7 @@ void ClusterFile::save_context()
             is_new ? fmt::format("context \"{0}\" added; select it with: rmqha context use {0}", file.name)
                    : fmt::format("context \"{}\" now has the nodes of {}", file.name, file.path));
     } catch (Error const& error) {
-        m_outer.console.warn(fmt::format("context \"{}\" was not written: {}", file.name, error.what()));
+        m_outer.console.warn_incomplete(fmt::format("context \"{}\" was not written: {}", file.name, error.what()));
     }
 }
 

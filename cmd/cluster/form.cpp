@@ -5,6 +5,7 @@
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
 #include "cmd/cluster/script.hpp"
+#include "cmd/page/comparison.hpp"
 
 #include "base/error.hpp"
 #include "base/units.hpp"
@@ -186,7 +187,7 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
         auto outcome = formed.outcome;
         auto const comparison = outcome.done() ? check.finish() : std::nullopt;
         for (auto const& change : comparison.value_or(recover::Comparison{}).changes) {
-            context.console.warn(change.text);
+            is_healthy(comparison) ? context.console.warn(change.text) : context.console.warn_incomplete(change.text);
         }
         if (!formed.not_restarted.empty() ||
             std::ranges::any_of(outcome.taken, [](auto const& taken) { return taken.step.code == "settings"; })) {

@@ -143,7 +143,7 @@ ExitCode list(Context& context, ListStyle const& style)
                                                  name, name));
             }
         } catch (Error const& error) { // the others are told all the same
-            context.console.warn(error.what());
+            context.console.warn_incomplete(error.what());
         }
     }
     if (context.wants_table()) {

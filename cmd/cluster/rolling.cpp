@@ -85,7 +85,8 @@ std::string rebalance_leaders(Context& context, BrokerAccess& access)
                 return {};
             }
         }
-        context.console.warn("the leaders are still spread unevenly; try again with `rmqha queue rebalance`");
+        context.console.warn_incomplete(
+            "the leaders are still spread unevenly; try again with `rmqha queue rebalance`");
         return {};
     } catch (Error const& error) {
         return error.what();

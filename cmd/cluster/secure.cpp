@@ -97,7 +97,7 @@ void replace_guest_login(Context& context, setup::Account const& admin)
         return;
     }
     auto const by_hand = [&](std::string const& reason) {
-        context.console.warn(
+        context.console.warn_incomplete(
             fmt::format(R"(context "{}" still logs in as guest: {}; give it user = "{}" and password_file = "{}")",
                         entry->name, reason, admin.name, file));
     };

@@ -63,7 +63,7 @@ private:
                 throw;
             }
             if (std::exchange(m_reason, error.what()) != error.what()) {
-                m_context.console.warn("not recorded: " + m_reason);
+                m_context.console.warn_incomplete("not recorded: " + m_reason);
             }
         }
     }

@@ -122,6 +122,10 @@ base::ExitCode dump_queue(Context& context, DumpOptions const& options)
                                           "makes later dumps exit with 0.",
                                           transfer::Scan::k_unreadable_key));
     }
+    if (report.in_use && report.held > 0 && !reading.count) {
+        context.console.warn_incomplete(
+            fmt::format("the file lacks {} that other clients hold", base::counted(report.held, "message")));
+    }
     if (report.has_stored_offsets) {
         context.console.note("the offsets that consumers have stored in the stream are not in the file");
     }

@@ -82,13 +82,16 @@ base::ExitCode inspect(Context& context, InspectOptions const& options)
     answer_inspection(context,
                       {.facts = scan.facts(), .where = options.where.conditions, .scan = report, .summary = summary});
     if (report.missed > 0) {
-        context.console.warn(scan.facts().is_stream()
-                                 ? "the stream stopped delivering before its end"
-                                 : fmt::format("not seen: {} that expired, went to consumers, or did not come in time",
-                                               base::counted(report.missed, "message")));
+        context.console.warn_incomplete(
+            scan.facts().is_stream()
+                ? "the stream stopped delivering before its end"
+                : fmt::format("not seen: {} that expired, went to consumers, or did not come in time",
+                              base::counted(report.missed, "message")));
     }
     if (report.unreadable > 0) {
-        context.console.warn("not seen: " + scan.unreadable_text());
+        auto const text = "not seen: " + scan.unreadable_text();
+        context.accepted().contains(transfer::Scan::k_unreadable_key) ? context.console.note(text)
+                                                                      : context.console.warn_incomplete(text);
     }
     return report.dropped.messages > 0 ? base::ExitCode::partial : base::ExitCode::ok;
 }

@@ -130,8 +130,8 @@ void warn_of_unknown(Context& context, queues::View const& view, queues::Filter 
             return queues::is_named_by(one.queue, filter) && is_unknown(one.queue);
         });
         if (count > 0) {
-            context.console.warn(fmt::format("the {} of {} {} not known: some may be missing here", what,
-                                             base::counted(static_cast<std::uint64_t>(count), noun), verb));
+            context.console.warn_incomplete(fmt::format("the {} of {} {} not known: some may be missing here", what,
+                                                        base::counted(static_cast<std::uint64_t>(count), noun), verb));
         }
     };
     warn("message count", "queue", "is", [&](auto const& one) { return queues::may_have_backlog(one, filter); });
@@ -193,8 +193,9 @@ base::ExitCode list(Context& context, ListOptions const& options)
         require_permissions(context, options.vhosts);
         std::erase_if(view.queues, [&](Listed const& one) { return !options.vhosts.has(one.queue.vhost); });
     } else if (!view.hidden_vhosts.empty()) {
-        context.console.warn(fmt::format("omitted, because this user has no permission there: the queues of {}",
-                                         fmt::join(view.hidden_vhosts, ", ")));
+        context.console.warn_incomplete(
+            fmt::format("omitted, because this user has no permission there: the queues of {}",
+                        fmt::join(view.hidden_vhosts, ", ")));
     }
     if (!filter.node.empty() && view.members) {
         filter.node = member_called(*view.members, filter.node);

@@ -158,12 +158,12 @@ migration::Mover mover_for(output::Console& console, PlannedMigration const& pla
             .accepted = planned.accepted,
             .progress = [&console] { return progress_line(console, transfer::MoveOrder{}.window); },
             .report =
-                [&console, &totals](transfer::MoveReport const& report) {
+                [&console, &totals, &planned](transfer::MoveReport const& report) {
                     totals.moved += report.tally.done;
                     auto text = report_text(report, output::Format::table);
                     text.pop_back();
                     console.note(text);
-                    warn_of_alterations(console, report);
+                    warn_of_alterations(console, report, &planned.accepted);
                 }};
 }
 

@@ -226,12 +226,14 @@ void warn_of_differences(output::Console& console, MoveReport const& report)
     }
 }
 
-void warn_of_alterations(output::Console& console, MoveReport const& report)
+void warn_of_alterations(output::Console& console, MoveReport const& report, std::set<std::string> const* accepted)
 {
     auto const& altered = report.alterations;
-    auto const warn = [&](std::uint64_t count, std::string_view what) {
+    auto const warn = [&](std::uint64_t count, std::string_view what, char const* key = nullptr) {
         if (count > 0 && report.tally.done > 0) {
-            console.warn(fmt::format("{} {}", messages(std::min(count, report.tally.done)), what));
+            auto const text = fmt::format("{} {}", messages(std::min(count, report.tally.done)), what);
+            key != nullptr&& accepted != nullptr && !accepted->contains(key) ? console.warn_incomplete(text)
+                                                                             : console.warn(text);
         }
     };
     if (altered.routing_key > 0 && report.tally.done > 0) {
@@ -239,8 +241,10 @@ void warn_of_alterations(output::Console& console, MoveReport const& report)
                      messages(std::min(altered.routing_key, report.tally.done)));
     }
     warn(altered.cc, "lost the header CC");
-    warn(altered.user_id, "lost the user-id of another user, which takes the tag impersonator to keep");
-    warn(altered.amqp10, "came from AMQP 1.0, and lost the fields that AMQP 0-9-1 does not have");
+    warn(altered.user_id, "lost the user-id of another user, which takes the tag impersonator to keep",
+         transfer::k_user_id_key);
+    warn(altered.amqp10, "came from AMQP 1.0, and lost the fields that AMQP 0-9-1 does not have",
+         transfer::k_amqp10_key);
 }
 
 base::ExitCode explain_rest(output::Console& console, MoveReport const& report)

@@ -37,7 +37,9 @@ std::string preview_text(transfer::Move const& move, std::optional<transfer::Mat
 void warn_of_differences(output::Console& console, transfer::MoveReport const& report);
 
 /// A warning for each way in which messages did not arrive as they were published.
-void warn_of_alterations(output::Console& console, transfer::MoveReport const& report);
+/// With `accepted`, as in a migration, a field whose loss is not among these keys makes the job incomplete.
+void warn_of_alterations(output::Console& console, transfer::MoveReport const& report,
+                         std::set<std::string> const* accepted = nullptr);
 
 /// Says which messages were altered or are still in the source, and why; returns the exit code.
 base::ExitCode explain_rest(output::Console& console, transfer::MoveReport const& report);

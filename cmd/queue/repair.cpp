@@ -176,10 +176,12 @@ ExitStatus repair(Context& context, RepairOptions const& options)
         }
     }
     for (auto const& vhost : plan.other_vhosts) {
-        console.warn(with_context_option(
+        auto const text = with_context_option(
             context,
             fmt::format("vhost \"{}\" has queues to repair, too: rmqha queue repair --all --vhost {} --target {}",
-                        vhost, base::shell_word(vhost), options.target)));
+                        vhost, base::shell_word(vhost), options.target));
+        context.settings().vhost_given || !context.settings().only_vhosts.empty() ? console.note(text)
+                                                                                  : console.warn_incomplete(text);
     }
     if (not_done == 0 && !plan.zones.unknown.empty()) {
         return base::ExitCode::partial;

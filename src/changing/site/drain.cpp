@@ -136,7 +136,7 @@ void Drain::move(Route const& route)
     auto const& report = move.report();
     m_moved += report.tally.done;
     if (report.alterations.user_id > 0 && !std::exchange(m_warned_of_user_ids, true)) {
-        console.warn(
+        console.warn_incomplete(
             fmt::format("messages lose their user-id, because \"{}\" lacks the tag impersonator", m_target.user()));
     }
     if (report.dropped.messages > 0) {

@@ -21,7 +21,7 @@ ExpiryGuard::~ExpiryGuard()
     try {
         renew();
     } catch (base::Error const& error) {
-        m_session.console.warn(
+        m_session.console.warn_incomplete(
             fmt::format("x-expires was not renewed, so a queue may be deleted soon: {}", error.what()));
     }
 }

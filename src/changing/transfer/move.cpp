@@ -73,9 +73,9 @@ void Move::Run::check_source()
     }
     auto const count = m_order.compared ? topology::QueueCount{} : last_count(m_here, m_source);
     if (count.total.exact && count.unacknowledged > 0U) {
-        m_here.console.warn(fmt::format("queue \"{}\" also has {}, which rmqha cannot {}", m_order.from,
-                                        base::counted(*count.unacknowledged, "unacknowledged message"),
-                                        m_order.verb()));
+        auto const text = fmt::format("queue \"{}\" also has {}, which rmqha cannot {}", m_order.from,
+                                      base::counted(*count.unacknowledged, "unacknowledged message"), m_order.verb());
+        m_order.count || m_order.follow ? m_here.console.warn(text) : m_here.console.warn_incomplete(text);
     }
     if (count.withheld > 0U) {
         m_report.withheld = *count.withheld;

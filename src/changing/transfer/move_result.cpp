@@ -75,9 +75,10 @@ void Move::Run::warn_if_crowded()
         return;
     }
     if (m_target_amqp.queue_state(m_order.to).messages >= *m_room.max_length) {
-        m_here.console.warn(fmt::format("other publishers have filled queue \"{}\" to its max-length, so it may have "
-                                        "dropped its oldest messages, moved ones included",
-                                        m_order.to));
+        m_here.console.warn_incomplete(
+            fmt::format("other publishers have filled queue \"{}\" to its max-length, so it may have "
+                        "dropped its oldest messages, moved ones included",
+                        m_order.to));
     }
 }
 

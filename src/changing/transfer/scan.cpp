@@ -111,6 +111,7 @@ void Scan::warn_if_in_use(topology::QueueCount const& count)
 {
     auto const held = m_facts.consumers > 0 || !count.total.exact ? 0 : count.unacknowledged.lower_bound();
     m_report.in_use = m_facts.consumers > 0 || held > 0;
+    m_report.held = count.unacknowledged.lower_bound();
     if (m_report.in_use) {
         m_session.console.warn(fmt::format(
             "queue \"{}\" is in use, so there is no point in time to read: {}", m_options.queue,

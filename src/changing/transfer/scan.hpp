@@ -31,6 +31,7 @@ struct ScanReport {
     ScanTally tally{};
     std::uint64_t missed = 0; ///< of those that were ready at the start; of a stream 1 if its end was not reached
     bool in_use = false;      ///< consumers or publishers were seen, so what was read is not a point in time
+    std::uint64_t held = 0;   ///< at least: unacknowledged by other clients at the start
     /// That AMQP 0-9-1 does not deliver: those that a quorum queue withholds, and a stream's compressed batches. Its
     /// stored offsets count too, unless a stream listener has told them apart.
     std::uint64_t unreadable = 0;

@@ -52,7 +52,7 @@ std::optional<std::uint64_t> verify_queue(session::Session& session, Verificatio
     amqp.disconnect();
     Browsing const browsing(facts, mark_path(session.settings(), options.queue));
     auto const not_verified = [&](std::string const& reason) {
-        session.console.warn(fmt::format("queue \"{}\" is not verified: {}", options.queue, reason));
+        session.console.warn_incomplete(fmt::format("queue \"{}\" is not verified: {}", options.queue, reason));
         return std::nullopt;
     };
     if (auto const reason = why_not_verified(facts, browsing, verification); !reason.empty()) {

@@ -131,8 +131,9 @@ void MirrorPolicy::remove() noexcept
     }
     std::vector<std::string> words{"rmqha", "policy", "delete", m_prefix, "--yes"};
     words.insert(words.end(), m_target.cluster_flags.begin(), m_target.cluster_flags.end());
-    m_target.console.warn(fmt::format("could not delete a policy ({}); once all nodes are running, delete it with: {}",
-                                      reason, base::shell_line(words)));
+    m_target.console.warn_incomplete(
+        fmt::format("could not delete a policy ({}); once all nodes are running, delete it with: {}", reason,
+                    base::shell_line(words)));
 }
 
 } // namespace rmqha::workload

@@ -206,9 +206,10 @@ void Queues::remove() noexcept
     }
     m_target.console.clear_progress();
     if (left > 0) {
-        m_target.console.warn(fmt::format("could not delete {} temporary queues ({}); once all nodes are running, "
-                                          "delete each with: rmqha queue delete {} NAME --yes",
-                                          base::format_count(left), reason, base::shell_line(m_target.cluster_flags)));
+        m_target.console.warn_incomplete(
+            fmt::format("could not delete {} temporary queues ({}); once all nodes are running, "
+                        "delete each with: rmqha queue delete {} NAME --yes",
+                        base::format_count(left), reason, base::shell_line(m_target.cluster_flags)));
     }
     if (m_channel) {
         m_channel->close(m_target.clock.now() + k_farewell);
