@@ -75,6 +75,7 @@ The guides are _cluster-lifecycle.md_ and _upgrading.md_ in _/usr/share/doc/rmqh
 ## up
 
 Starts a real cluster on this machine, and waits until every node accepts clients.
+If the cluster is already serving, with the nodes, plugins and version that the options ask for, the command succeeds and changes nothing.
 
 *--name* _NAME_
 	@help. The name must not be that of a context in a configuration file.

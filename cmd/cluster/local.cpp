@@ -40,6 +40,24 @@ std::string read_settings(std::string const& path)
     return *text + (text->ends_with('\n') ? "" : "\n");
 }
 
+/// The cluster of this name, if it serves and has what the options ask for.
+std::optional<local::LocalCluster> already_up(Context& context, local::UpOptions const& wanted)
+{
+    auto cluster = local::load_manifest(wanted.name);
+    if (!cluster || (context.is_typed("--nodes") && std::ssize(cluster->nodes) != wanted.nodes) ||
+        (wanted.tls && !cluster->tls) || !wanted.more_settings.empty() ||
+        (wanted.base_port != 0 && wanted.base_port != cluster->base_port) ||
+        !std::ranges::all_of(wanted.plugins,
+                             [&](auto const& one) { return std::ranges::contains(cluster->plugins, one); }) ||
+        (!(wanted.server.path.empty() && wanted.server.chroot.empty()) &&
+         cluster->server.version != local::find_server(wanted.server).version)) {
+        return std::nullopt;
+    }
+    return in_world(context, [&](auto const& world) { return local::status_of(*cluster, world).whole(); })
+               ? cluster
+               : std::nullopt;
+}
+
 ExitCode up(Context& context, LocalOptions const& options)
 {
     auto wanted = options.up;
@@ -49,6 +67,11 @@ ExitCode up(Context& context, LocalOptions const& options)
         wanted.more_settings = read_settings(options.conf);
     }
     auto const start = context.clock.now();
+    local::check_cluster_name(wanted.name);
+    if (auto const running = already_up(context, wanted)) {
+        context.console.answer(started_view(*running, std::nullopt, context.format()));
+        return ExitCode::ok;
+    }
     auto const cluster = in_world(context, [&](auto const& world) { return local::bring_up(wanted, world); });
     context.console.answer(started_view(cluster, context.clock.now() - start, context.format()));
     return ExitCode::ok;

@@ -141,21 +141,22 @@ void BootView::warn(std::string const& text)
     m_console.warn(text);
 }
 
-std::string started_view(local::LocalCluster const& cluster, base::Duration took, output::Format format)
+std::string started_view(local::LocalCluster const& cluster, std::optional<base::Duration> took, output::Format format)
 {
     if (format != output::Format::table) {
         auto json = json_of(cluster);
-        json["took_ms"] = std::chrono::duration_cast<base::milliseconds>(took).count();
+        json["took_ms"] = std::chrono::duration_cast<base::milliseconds>(took.value_or(base::Duration{})).count();
         json["nodes"] = ordered_json::array();
         for (auto const& node : cluster.nodes) {
             json["nodes"].push_back(json_of(node));
         }
-        json["changed"] = true;
+        json["changed"] = took.has_value();
         return text_of(std::move(json), format);
     }
-    auto text = fmt::format("cluster \"{}\": {} {} of RabbitMQ {} {} after {}\n", cluster.name, cluster.nodes.size(),
+    auto text = fmt::format("cluster \"{}\": {} {} of RabbitMQ {} {} {}\n", cluster.name, cluster.nodes.size(),
                             cluster.nodes.size() == 1 ? "node" : "nodes", cluster.server.version,
-                            cluster.nodes.size() == 1 ? "serves" : "serve", base::format_duration(took));
+                            cluster.nodes.size() == 1 ? "serves" : "serve",
+                            took ? "after " + base::format_duration(*took) : "already");
     for (auto const& node : cluster.nodes) {
         text += fmt::format("  {}  AMQP 127.0.0.1:{}  management http://127.0.0.1:{}\n", node.name, node.ports.amqp,
                             node.ports.management);

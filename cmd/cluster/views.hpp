@@ -6,6 +6,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <optional>
+
 namespace rmqha::cmd {
 
 /// Shows how nodes boot: one line that is rewritten on a terminal; else a note for each node whose state changed.
@@ -26,7 +28,8 @@ private:
 };
 
 /// The answers of `cluster up`, `status` and `list`, as text or JSON.
-std::string started_view(local::LocalCluster const& cluster, base::Duration took, output::Format format);
+/// `took` is empty if it was running already.
+std::string started_view(local::LocalCluster const& cluster, std::optional<base::Duration> took, output::Format format);
 /// `more`: fields that the JSON has besides.
 std::string status_view(local::ClusterStatus const& status, output::Format format, output::Console const& console,
                         nlohmann::ordered_json const& more);

@@ -55,7 +55,8 @@ void refuse_existing(std::string const& name)
     auto const existing = load_manifest(name);
     if (existing && !processes_of(existing->id).empty()) {
         throw Error(
-            ExitCode::unavailable, fmt::format("cluster \"{}\" already exists", name),
+            ExitCode::unavailable,
+            fmt::format("cluster \"{}\" already exists, with other options or with a node that does not serve", name),
             fmt::format(
                 "Show it with \"rmqha cluster status --name {}\", stop it with \"{}\", or choose another --name.", name,
                 down));

@@ -137,7 +137,8 @@ TEST_CASE("a cluster comes up, is listed, refused twice, goes down without a tra
         auto const id = local::require_manifest(own.name()).id;
         CHECK_FALSE(local::processes_of(id).empty());
 
-        auto const again = own.up(1);
+        CHECK(own.up(1).status == 0);
+        auto const again = own.up(2);
         CHECK(again.status == 69);
         CHECK_THAT(again.errors, Contains("already exists") && Contains("cluster down --name " + own.name()));
         check_list(own, server);
