@@ -137,10 +137,10 @@ does. On a broker without mirrored queues it changes nothing, and shows how to r
 	@help.
 
 *--ha-nodes* _NODE,..._
-	@help. Nodes that are not in the cluster cause a warning.
+	@help. A node that is not in the cluster is refused.
 
 *--sync-mode* _automatic|manual_
-	@help.
+	@help. With _manual_, those messages have one copy until you run *rmqha queue sync*.
 
 *--sync-batch-size* _N_
 	@help.

@@ -41,16 +41,19 @@ void refuse_without_mirroring(Context& context, session::Management& api, SetHaO
 }
 
 /// The broker takes any name, and then there is no mirror.
-void warn_of_unknown_nodes(Context& context, session::Management& api, std::vector<std::string> const& names)
+void require_known_nodes(session::Management& api, std::vector<std::string> const& names)
 {
     auto const answer = management::read_nodes(api.get(management::path::k_nodes, k_names_time));
     auto const* const nodes = management::value_of(answer);
     if (nodes == nullptr) {
         return;
     }
+    std::vector<std::string> known;
+    std::ranges::transform(*nodes, std::back_inserter(known), &management::Node::name);
     for (auto const& name : names) {
-        if (std::ranges::find(*nodes, name, &management::Node::name) == nodes->end()) {
-            context.console.warn(fmt::format("--ha-nodes: no such node \"{}\" in this cluster", name));
+        if (!std::ranges::contains(known, name)) {
+            throw Error(ExitCode::usage, fmt::format("--ha-nodes: no such node \"{}\" in this cluster", name),
+                        fmt::format("Its nodes: {}.", fmt::join(known, ", ")));
         }
     }
 }
@@ -69,7 +72,7 @@ ExitStatus set_ha(Context& context, SetHaOptions const& options)
     session::Management api(context, policy::k_policy_time);
     refuse_without_mirroring(context, api, options);
     if (!options.mirroring.nodes.empty()) {
-        warn_of_unknown_nodes(context, api, options.mirroring.nodes);
+        require_known_nodes(api, options.mirroring.nodes);
     }
     return put_policy(context, api, wanted, options.consent);
 }
@@ -92,7 +95,7 @@ void add_policy_set_ha(Command policy)
                    "number of replicas for --mode exactly, including the leader");
     sub.add_text("--ha-nodes", mirroring.nodes, "NODE,...", "nodes for --mode nodes: rabbit@a,rabbit@b").delimiter(',');
     sub.add_choice("--sync-mode", mirroring.sync_mode, {"automatic", "manual"},
-                   "whether new mirrors copy existing messages; automatic blocks the queue meanwhile");
+                   "whether new mirrors copy existing messages (default automatic, which blocks the queue meanwhile)");
     sub.add_number("--sync-batch-size", mirroring.sync_batch_size, {.low = 1}, "messages copied per batch");
     sub.add_choice("--promote-on-failure", mirroring.promote_on_failure, {"always", "when-synced"},
                    "which mirrors may be promoted when the leader fails");
@@ -104,7 +107,7 @@ void add_policy_set_ha(Command policy)
     sub.add_choice("--apply-to", options->apply_to, {"queues", "classic_queues", "all"},
                    "what the policy applies to (default queues); classic_queues requires RabbitMQ 3.12");
     add_accept(sub);
-    sub.set_examples({{"rmqha policy set-ha ha '^ha\\.' --mode exactly --params 2 --sync-mode automatic",
+    sub.set_examples({{"rmqha policy set-ha ha '^ha\\.' --mode exactly --params 2",
                        "keep two replicas of each queue whose name begins with ha."},
                       {"rmqha policy set-ha ha '' --mode all --dry-run", "show which queues would be mirrored"}});
     sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, set_ha, options);

@@ -12,9 +12,12 @@ TEST_CASE("mirroring is said in keys that any broker with mirrors takes")
         CHECK(policy::definition_of(mirroring) == definition);
         CHECK(policy::problems_of(policy::definition_of(mirroring), {}).empty());
     };
-    check({.mode = "all"}, {{"ha-mode", "\"all\""}});
-    check({.mode = "exactly", .params = 2}, {{"ha-mode", "\"exactly\""}, {"ha-params", "2"}});
-    check({.mode = "nodes", .nodes = {"a@h", "b@h"}}, {{"ha-mode", "\"nodes\""}, {"ha-params", R"(["a@h","b@h"])"}});
+    std::pair<std::string const, std::string> const automatic{"ha-sync-mode", "\"automatic\""};
+    check({.mode = "all"}, {{"ha-mode", "\"all\""}, automatic});
+    check({.mode = "all", .sync_mode = "manual"}, {{"ha-mode", "\"all\""}, {"ha-sync-mode", "\"manual\""}});
+    check({.mode = "exactly", .params = 2}, {{"ha-mode", "\"exactly\""}, {"ha-params", "2"}, automatic});
+    check({.mode = "nodes", .nodes = {"a@h", "b@h"}},
+          {{"ha-mode", "\"nodes\""}, {"ha-params", R"(["a@h","b@h"])"}, automatic});
     check({.mode = "all",
            .sync_mode = "automatic",
            .sync_batch_size = 50,

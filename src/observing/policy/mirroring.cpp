@@ -63,7 +63,8 @@ management::PolicyDefinition definition_of(Mirroring const& mirroring)
             definition[key] = quoted(word);
         }
     };
-    add("ha-sync-mode", mirroring.sync_mode);
+    // The broker's default is manual, which leaves new mirrors without the messages that the queue already has.
+    add("ha-sync-mode", mirroring.sync_mode.empty() ? "automatic" : mirroring.sync_mode);
     add("ha-promote-on-failure", mirroring.promote_on_failure);
     add("ha-promote-on-shutdown", mirroring.promote_on_shutdown);
     return definition;

@@ -14,7 +14,7 @@ struct Mirroring {
     std::string mode;                     ///< "all", "exactly" or "nodes"
     std::optional<std::int64_t> params{}; ///< copies, for exactly
     std::vector<std::string> nodes{};     ///< for nodes
-    std::string sync_mode{};              ///< empty: the broker's default, as with all below
+    std::string sync_mode{};              ///< empty: automatic. Those below then have the broker's default
     std::optional<std::int64_t> sync_batch_size{};
     std::string promote_on_failure{};
     std::string promote_on_shutdown{};

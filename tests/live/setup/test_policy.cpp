@@ -223,7 +223,7 @@ TEST_CASE("set-ha mirrors queues in all three modes, or says what to do instead"
 
     auto const unknown =
         policies.run({"set-ha", "x", "^x", "--mode", "nodes", "--ha-nodes", "zz@nowhere", "--dry-run"});
-    CHECK(unknown.status == 0);
+    CHECK(unknown.status == 64);
     CHECK_THAT(unknown.errors, Catch::Contains("no such node \"zz@nowhere\" in this cluster"));
 }
 
