@@ -236,7 +236,8 @@ Compares two sets of definitions, and shows what only one has, and which values 
 *--only-vhost* as for *export*.
 
 An object that exists on only one side is a difference. A field that a file leaves out takes the default for a new
-object: a user has no tags, and a queue has the default type of its vhost.
+object: a user has no tags, and a queue has the type that *FILES* describes. Such a queue also matches a classic
+queue of a cluster, unless the file gives its vhost another default.
 
 _BEFORE_, _AFTER_
 	A file, or a context of the configuration file.
@@ -356,8 +357,14 @@ _exchanges_
 	_arguments_.
 
 _queues_
-	_name_, _vhost_, _type_, _durable_ (true), _auto_delete_ (false), _arguments_. A new queue without a type gets the
-	default of its vhost; an existing queue keeps its type.
+	_name_, _vhost_, _type_, _durable_ (true), _auto_delete_ (false), _arguments_. An existing queue keeps its type
+	if none is given. A new one is a quorum queue, as with *rmqha queue declare*, so clients that declare it must give
+	that type too. There are these exceptions:
+
+	- It gets the _default\_queue\_type_ of its vhost if the files state one, or if that is _quorum_ or _stream_.
+	- It is classic if it is not durable, is auto-delete, or is mirrored by a policy.
+	- It is classic, with a note, if a quorum queue would not have one of its arguments or policy keys, such as
+	  _x-max-priority_.
 
 _bindings_
 	_source_, _destination_, _destination_type_ (default queue), _vhost_, _routing_key_, _arguments_. TOML and JSON

@@ -41,7 +41,7 @@ TEST_CASE("a diff ignores how defaults are spelt, and what clients own", "[setup
 queues = ["a", { name = "b", vhost = "q" }, "amq.gen-1", { name = "c", arguments = { n = 2.0 } }])",
                      R"(vhosts = [{ name = "/", default_queue_type = "classic", description = "", tags = [] },
           { name = "q", default_queue_type = "quorum", protected_from_deletion = false }]
-queues = [{ name = "a", type = "classic" }, { name = "b", vhost = "q", type = "quorum" },
-          { name = "c", arguments = { n = 2 } }])")
+queues = [{ name = "a", type = "quorum" }, { name = "b", vhost = "q", type = "quorum" },
+          { name = "c", type = "quorum", arguments = { n = 2 } }])")
               .empty());
 }

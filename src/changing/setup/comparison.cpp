@@ -7,6 +7,7 @@
 #include "setup/counts.hpp"
 #include "setup/password.hpp"
 #include "setup/pending.hpp"
+#include "setup/replication.hpp"
 #include "setup/tenant.hpp"
 #include "setup/topologies.hpp"
 #include "topology/losses.hpp"
@@ -208,9 +209,15 @@ SetupComparison compare_with_cluster(session::Session& session, session::Managem
                                      ClusterState& actual, PlanOptions const& options)
 {
     auto const checkpoint = policy::checkpoint_of(session, api);
+    auto const pending = read_pending(actual);
+    auto const is_new = [&](Identity const& id) { // an interrupted replacement has saved the type of its queue
+        return find_anywhere(actual.setup, id) == nullptr && find_object(pending, id) == nullptr;
+    };
+    for (auto const& note : default_to_quorum(wanted, actual.setup, {.version = actual.version, .is_new = is_new})) {
+        session.console.note(note);
+    }
     auto compared = compare_setups(std::move(wanted), actual, options);
     checkpoint();
-    auto const pending = read_pending(actual);
     if (auto vhosts = vhosts_to_inspect(compared, pending); !vhosts.empty()) {
         add_clients(session, api, actual, vhosts);
         auto resumed = resume(pending, compared.desired, actual.setup, options);

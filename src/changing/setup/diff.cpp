@@ -3,6 +3,7 @@
 #include "management/site_objects.hpp"
 #include "setup/ownership.hpp"
 #include "setup/password.hpp"
+#include "setup/replication.hpp"
 #include "setup/secrets.hpp"
 #include "setup/tenant.hpp"
 
@@ -49,12 +50,18 @@ void add_patterns_as_names(Setup& file)
     }
 }
 
-Desired completed(DiffSide side, std::set<std::string> const& vhosts)
+/// `cluster` is the other side, unless that is a file. A queue without a type matches its classic queue, as in a plan.
+Desired completed(DiffSide side, std::set<std::string> const& vhosts, Desired const& cluster)
 {
     auto const* const file = std::get_if<Setup>(&side);
     auto state = file != nullptr ? expanded(*file, vhosts) : std::get<Desired>(std::move(side));
     set_aside_unmanaged(state, Listing::partial);
     std::erase_if(state.policies.policies, [](auto const& one) { return management::is_site_object(one.name); });
+    auto const is_new = [&cluster](Identity const& id) {
+        auto const* const there = find_object(cluster.objects, id);
+        return there == nullptr || text_of(*there, "type") != "classic";
+    };
+    default_to_quorum(state, {}, {.is_new = is_new});
     resolve_queue_types(state);
     for (auto& object : state.objects) {
         if (object.id.kind == Kind::vhost) {
@@ -99,8 +106,11 @@ SetupComparison diff_of(DiffSide before, DiffSide after, std::set<std::string> c
     std::set<std::string> vhosts;
     add_named_vhosts(before, vhosts);
     add_named_vhosts(after, vhosts);
-    auto first = completed(std::move(before), vhosts);
-    auto second = completed(std::move(after), vhosts);
+    Desired const none;
+    auto const* const cluster = std::get_if<Desired>(&after);
+    bool const begins_with_cluster = std::holds_alternative<Desired>(before);
+    auto first = completed(std::move(before), vhosts, cluster != nullptr ? *cluster : none);
+    auto second = completed(std::move(after), vhosts, begins_with_cluster ? first : none);
     if (!only_vhosts.empty()) {
         require_visible(only_vhosts, first);
         require_visible(only_vhosts, second);

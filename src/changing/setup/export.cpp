@@ -5,6 +5,7 @@
 #include "management/site_objects.hpp"
 #include "policy/export.hpp"
 #include "policy/toml_text.hpp"
+#include "release/features.hpp"
 #include "setup/backups.hpp"
 #include "setup/definitions.hpp"
 #include "setup/form.hpp"
@@ -259,7 +260,9 @@ Exported to_definitions(Desired const& actual, std::string const& version)
             escape_entry(entry, list, secrets);
         }
     }
-    if (secrets.names().empty() && escaped != plain) { // with a version, both RabbitMQ and rmqha read it as it is
+    // With a version, both RabbitMQ and rmqha read it as it is, and a queue without a type is classic.
+    if (secrets.names().empty() &&
+        (escaped != plain || !release::has(version, release::Feature::classic_queue_type_argument))) {
         escaped = {{"rabbitmq_version", version}};
         escaped.update(plain);
     }

@@ -56,7 +56,7 @@ constexpr std::array k_exchange_members{
 };
 constexpr std::array k_queue_members{
     Member{"name", Type::text, "name of the queue", "", true},
-    Member{"type", Type::text, "classic, quorum or stream; the vhost's default for a new queue"},
+    Member{"type", Type::text, "classic, quorum or stream; a new queue is a quorum queue if it can be"},
     Member{"durable", Type::truth, "survives a restart of the cluster", "true"},
     Member{"auto_delete", Type::truth, "deleted with its last consumer", "false"},
     Member{"arguments", Type::arguments, "such as x-delivery-limit", "{}"},

@@ -117,7 +117,7 @@ TEST_CASE("who deletes queues has its own permissions back, also when it is stop
     auto const password = setups.file("keeper.password", "s3cret");
     std::string queues;
     for (int i = 0; i < 500; ++i) {
-        queues += (queues.empty() ? "\"q" : ", \"q") + std::to_string(i) + '"';
+        queues += "{ name = 'q" + std::to_string(i) + "', type = 'classic' },";
     }
     std::string const users = R"(vhost = "shop"
 vhosts = ["shop"]
