@@ -274,8 +274,9 @@ If the cluster has vhosts, exchanges or queues that are not in the backup, nothi
 interrupted, run the same command again. The user who is logged in keeps the password set on the new cluster.
 
 *--quorum*
-	RabbitMQ 4 has no mirrored queues. Convert mirrored queues to quorum queues where possible. Queues that are not
-	converted become classic queues with a single replica.
+	RabbitMQ 4 has no mirrored queues. Convert mirrored queues to quorum queues where possible. A durable one
+	that is not converted becomes a classic queue with a single replica, which needs *--accept replication*. So does *apply*
+	of such definitions.
 
 *--accept* _KEY_
 	@help.

@@ -555,6 +555,9 @@ _priority_
 _replace_
 	A queue or exchange is missing for a moment while it is replaced.
 
+_replication_
+	A queue that was mirrored would have a single replica on RabbitMQ 4.
+
 _route_
 	Messages would no longer reach a queue.
 

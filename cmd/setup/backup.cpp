@@ -6,8 +6,10 @@
 #include "base/file.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
+#include "release/features.hpp"
 #include "setup/backups.hpp"
 #include "setup/export.hpp"
+#include "setup/replication.hpp"
 #include "setup/tenant.hpp"
 #include "setup/translate.hpp"
 
@@ -150,6 +152,10 @@ ExitStatus restore(Context& context, RestoreOptions const& options)
     require_empty(run.compared);
     if (!run.compared.empty()) {
         setup::add_translation(run.compared.consequences, saved, restored);
+    }
+    if (release::has(saved.version, release::Feature::mirroring)) {
+        setup::add_objections(
+            run.compared, setup::lost_replication(run.compared.plan, saved.setup.policies.policies, restored.version));
     }
     return apply_run(context, api, std::move(run));
 }

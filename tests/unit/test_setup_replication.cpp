@@ -64,3 +64,16 @@ TEST_CASE("a file does not differ from the queue that applying it has made, or h
         CHECK(setup::diff_of(cluster, file, {}).empty() == (type != "stream"));
     }
 }
+
+TEST_CASE("a mirrored queue that would have one replica is an objection", "[setup]")
+{
+    auto const wanted = test::desired(with_policy(R"(ha-mode = "all")") + R"(
+queues = [{ name = "q1", type = "classic" }, { name = "q2", type = "quorum" }, { name = "other", type = "classic" },
+          { name = "q3", type = "classic", auto_delete = true }])");
+    auto const plan = setup::plan_of(wanted, {}, {});
+    auto const lost = setup::lost_replication(plan, wanted.policies.policies, "4.2.5");
+    REQUIRE(lost.size() == 1);
+    CHECK(lost.front().object.name == "q1");
+    CHECK(lost.front().key == "replication");
+    CHECK(setup::lost_replication(plan, wanted.policies.policies, "3.13.7").empty());
+}

@@ -254,7 +254,14 @@ SetupComparison compare_with_cluster(session::Session& session, session::Managem
         compared.consequences.differences.append_range(losses);
         compared.consequences.objections.append_range(topology::objections_among(losses));
     }
+    add_objections(compared, lost_replication(compared.plan, compared.desired.policies.policies, actual.version));
     return compared;
+}
+
+void add_objections(SetupComparison& compared, std::vector<topology::Difference> const& objections)
+{
+    compared.consequences.differences.append_range(objections);
+    compared.consequences.objections.append_range(objections);
 }
 
 } // namespace rmqha::setup

@@ -37,4 +37,7 @@ Desired desired_of(session::Session& session, Setup const& files, ClusterState c
 SetupComparison compare_with_cluster(session::Session& session, session::Management& api, Desired wanted,
                                      ClusterState& actual, PlanOptions const& options);
 
+/// Adds differences that need --accept.
+void add_objections(SetupComparison& compared, std::vector<topology::Difference> const& objections);
+
 } // namespace rmqha::setup

@@ -105,4 +105,33 @@ std::vector<std::string> default_to_quorum(Desired& wanted, Desired const& actua
     return notes;
 }
 
+std::vector<topology::Difference> lost_replication(Plan const& plan, std::vector<policy::Policy> const& policies,
+                                                   std::string const& version)
+{
+    constexpr auto* k_last_with_mirroring = "3.13.7";
+    std::vector<topology::Difference> found;
+    if (release::has(version, release::Feature::mirroring) ||
+        std::ranges::none_of(policies, [](policy::Policy const& one) { return one.definition.contains("ha-mode"); })) {
+        return found;
+    }
+    policy::Evaluator const evaluator(policies, policy::rules_of(k_last_with_mirroring));
+    for (auto const& change : plan.changes) {
+        auto const& queue = change.after;
+        if (change.action != Action::make || !is_durable_queue(queue) || text_of(queue, "type") != "classic") {
+            continue;
+        }
+        if (auto const keys = policy_as("classic", queue.id, evaluator);
+            keys.contains("ha-mode") && !has_value(keys, "ha-params", "1")) {
+            found.push_back({.impact = topology::Impact::loss,
+                             .object = name_of(queue.id),
+                             .key = "replication",
+                             .text = "its policy mirrors it, but RabbitMQ 4 has no mirrors: it would have one replica, "
+                                     "and lose its messages with that node",
+                             .remedy = "`rmqha setup restore --quorum` makes quorum queues of those that can be.",
+                             .vhost = queue.id.vhost});
+        }
+    }
+    return found;
+}
+
 } // namespace rmqha::setup

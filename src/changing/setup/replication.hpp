@@ -20,4 +20,9 @@ struct QueueTypeOptions {
 /// each queue that stays classic because a quorum queue could not have its arguments or policy.
 std::vector<std::string> default_to_quorum(Desired& wanted, Desired const& actual, QueueTypeOptions const& options);
 
+/// The durable classic queues that `plan` creates on a broker without mirroring, though `policies` would mirror them.
+/// Their key is "replication".
+std::vector<topology::Difference> lost_replication(Plan const& plan, std::vector<policy::Policy> const& policies,
+                                                   std::string const& version);
+
 } // namespace rmqha::setup

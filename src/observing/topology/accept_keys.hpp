@@ -44,6 +44,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "prefetch",
                                                                        "priority",
                                                                        "replace",
+                                                                       "replication",
                                                                        "route",
                                                                        "routing-key",
                                                                        "same-queue",

@@ -1,4 +1,6 @@
 """The obvious `setup`, `policy` and `queue declare` commands give the safe result, or refuse."""
+import json
+
 import pytest
 
 from lab.cluster import Cluster
@@ -19,3 +21,19 @@ def test_a_new_queue_is_replicated_and_an_existing_one_is_kept(vhost):
     vhost.rmqha("setup set queue single")
     assert vhost.queue_types() == {"old": "classic", "new": "quorum", "ranked": "classic", "single": "quorum"}
     assert "nothing to change" in vhost.rmqha("setup plan -", stdin=file)
+
+
+def test_mirrored_queues_lose_their_replicas_only_with_consent(cluster, vhost, tmp_path):
+    if cluster.version < (4, 0):
+        pytest.skip("this broker has mirrored queues")
+    file = tmp_path / "backup.json"
+    file.write_text(json.dumps({
+        "rabbitmq_version": "3.13.7", "vhosts": [{"name": vhost.name}], "users": [],
+        "queues": [{"name": "orders", "vhost": vhost.name, "durable": True, "auto_delete": False, "arguments": {}}],
+        "policies": [{"name": "ha", "vhost": vhost.name, "pattern": "^orders$", "definition": {"ha-mode": "all"}}]}))
+    for command in ("restore", "apply"):
+        assert "--accept replication" in cluster.rmqha("setup", command, file, "--yes", exits=1).flat
+    assert vhost.queue_types() == {}
+    cluster.rmqha("setup restore", file, "--accept", "replication", "--dry-run")
+    cluster.rmqha("setup restore", file, "--quorum")
+    assert vhost.queue_types() == {"orders": "quorum"}
