@@ -237,7 +237,7 @@ Compares two sets of definitions, and shows what only one has, and which values 
 
 An object that exists on only one side is a difference. A field that a file leaves out takes the default for a new
 object: a user has no tags, and a queue has the type that *FILES* describes. Such a queue also matches a classic
-queue of a cluster, unless the file gives its vhost another default.
+queue of a cluster, unless the file gives its vhost another default. A password is compared only if both sides have one.
 
 _BEFORE_, _AFTER_
 	A file, or a context of the configuration file.
@@ -345,7 +345,7 @@ _users_
 	_password_variable_, _password_hash_ with _hashing_algorithm_, or _plain_text_password_. Fields that are left out
 	are not changed. An empty _password_hash_ means no password, as for a user who logs in with a certificate; the
 	other four must not be empty. A password is sent to the broker, which checks it by its own rules and hashes it, so
-	use TLS. *plan* and *diff* run a _password_command_ too, and say that they do.
+	use TLS. *plan*, *diff* and *--dry-run* never run a _password_command_, and say that this password is not compared.
 
 _permissions_
 	_user_, _vhost_, and the patterns _configure_, _write_ and _read_ (default: none).
@@ -411,7 +411,7 @@ name ends in neither .toml nor .json is recognised by its beginning.
 
 *3*
 	*plan*: something is not possible, or needs *--accept*. *apply*: something was refused, is not possible, or still
-	differs. *diff*: a part of one side could not be compared.
+	differs. *plan*, *diff*: no difference was found, but something was not compared, such as a _password\_command_.
 
 *64*
 	Wrong usage. *restore*: the cluster is not empty. *diff*: an argument is neither a file nor a context.

@@ -140,6 +140,8 @@ ExitStatus set_object(Context& context, ObjectOptions const& options)
         ask_for_password(context, options, run, object);
     }
     find_passwords(context, objects);
+    run_password_commands(context, objects);
+    run.notes = context.dry_run() ? objects.commands : run.notes;
     for (auto const& doubt : setup::doubts_about(selector, object, run.actual.setup)) {
         context.console.warn(doubt);
     }

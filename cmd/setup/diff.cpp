@@ -42,7 +42,10 @@ setup::DiffSide read_side(Context& context, DiffOptions const& options, std::str
         auto source = options.source;
         source.files = {name};
         auto file = read_setup(context, source, unused);
-        notes.insert(notes.end(), file.commands.begin(), file.commands.end());
+        if (!file.commands.empty() && options.vhosts.empty()) {
+            notes.insert(notes.end(), file.commands.begin(), file.commands.end());
+            context.console.warn_incomplete(k_passwords_not_compared);
+        }
         return file;
     }
     session::OtherCluster cluster(context, name);

@@ -124,12 +124,16 @@ ExitCode plan(Context& context, PlanRequest const& request)
     auto const run = prepare(context, api, files, request);
     warn_of_messages_hit(context, run.compared.consequences.differences);
     auto const code = show_run(context, run);
+    if (!files.commands.empty() && !run.compared.desired.is_partial) {
+        context.console.warn_incomplete(k_passwords_not_compared);
+    }
     return code == ExitCode::ok && !run.compared.empty() ? ExitCode::no : code;
 }
 
 ExitStatus apply(Context& context, PlanRequest const& request)
 {
-    auto const files = read_files(context, request.source);
+    auto files = read_files(context, request.source);
+    run_password_commands(context, files);
     session::Management api(context, setup::k_setup_time);
     return apply_run(context, api, prepare(context, api, files, request));
 }

@@ -5,7 +5,6 @@
 #include "cmd/cli/unused_input.hpp"
 
 #include "base/file.hpp"
-#include "base/json.hpp"
 #include "base/stop.hpp"
 #include "base/utf8.hpp"
 #include "config/configuration.hpp"
@@ -25,7 +24,6 @@ namespace {
 
 using base::Error;
 using base::ExitCode;
-using nlohmann::json;
 
 constexpr base::milliseconds k_password_time = std::chrono::minutes(1);
 
@@ -83,6 +81,25 @@ std::string password_from(Context& context, std::string const& way, std::string 
     return read_password(context, source, context.clock.now() + k_password_time);
 }
 
+/// Replaces the field `way`, if the user has it, by the password that it gives.
+void take_password(Context& context, setup::Wanted& user, std::string const& way)
+{
+    if (!user.object.fields.contains(way)) {
+        return;
+    }
+    auto const password = password_from(context, way, text_of(user.object, way), user.place);
+    if (!base::is_utf8(password)) {
+        throw Error(ExitCode::data, user.place + ": the password is not UTF-8", "Save it as UTF-8.");
+    }
+    user.object.fields.erase(way);
+    user.object.fields["plain_text_password"] = setup::canonical(password);
+}
+
+std::string shown_command(setup::Object const& user)
+{
+    return base::masked_command(setup::masked_text(text_of(user, "password_command"), user.secrets));
+}
+
 /// Definitions may hold passwords as they are.
 void warn_if_readable(Context& context, std::string const& path, setup::Setup const& state)
 {
@@ -100,23 +117,28 @@ void warn_if_readable(Context& context, std::string const& path, setup::Setup co
 void find_passwords(Context& context, setup::Setup& state)
 {
     for (auto& wanted : state.objects) {
-        auto& fields = wanted.object.fields;
-        for (auto const* const way : {"password_file", "password_command", "password_variable"}) {
-            if (auto const found = fields.find(way); found != fields.end()) {
-                auto const value = base::required_json<json>(found->second).get<std::string>();
-                fields.erase(found);
-                if (std::string_view(way) == "password_command") {
-                    state.commands.push_back(
-                        fmt::format("{}: runs this command for the password: {}", wanted.place,
-                                    base::masked_command(setup::masked_text(value, wanted.object.secrets))));
-                    context.console.detail(state.commands.back());
-                }
-                auto const password = password_from(context, way, value, wanted.place);
-                if (!base::is_utf8(password)) {
-                    throw Error(ExitCode::data, wanted.place + ": the password is not UTF-8", "Save it as UTF-8.");
-                }
-                fields["plain_text_password"] = setup::canonical(password);
-            }
+        take_password(context, wanted, "password_file");
+        take_password(context, wanted, "password_variable");
+        if (wanted.object.fields.contains("password_command")) {
+            state.commands.push_back(
+                fmt::format("{}: the password is not compared, because a preview does not run its command: {}",
+                            wanted.place, shown_command(wanted.object)));
+        }
+    }
+}
+
+void run_password_commands(Context& context, setup::Setup& state)
+{
+    if (context.dry_run()) {
+        return;
+    }
+    state.commands.clear();
+    for (auto& wanted : state.objects) {
+        if (wanted.object.fields.contains("password_command")) {
+            state.commands.push_back(
+                fmt::format("{}: runs this command for the password: {}", wanted.place, shown_command(wanted.object)));
+            context.console.detail(state.commands.back());
+            take_password(context, wanted, "password_command");
         }
     }
 }

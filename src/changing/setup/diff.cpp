@@ -86,6 +86,23 @@ bool keep_visible(Desired const& side, Desired& other)
     return size() < before;
 }
 
+/// A user without a password in its file, or with a command that was not run, matches any password of `other`.
+void ignore_unstated_passwords(Desired& side, Desired& other)
+{
+    for (auto& user : side.objects) {
+        if (user.id.kind != Kind::user || user.fields.contains("password_hash") ||
+            user.fields.contains("plain_text_password")) {
+            continue;
+        }
+        user.fields.erase("password_command");
+        if (auto* const same = find_object(other.objects, user.id)) {
+            for (auto const* const field : {"password_hash", "hashing_algorithm", "plain_text_password"}) {
+                same->fields.erase(field);
+            }
+        }
+    }
+}
+
 /// Also of the fields that only `before` has.
 std::vector<FieldChange> all_differences(Object const& before, Object after)
 {
@@ -120,6 +137,8 @@ SetupComparison diff_of(DiffSide before, DiffSide after, std::set<std::string> c
     }
     bool const is_second_cut = keep_visible(first, second);
     bool const is_first_cut = keep_visible(second, first);
+    ignore_unstated_passwords(first, second);
+    ignore_unstated_passwords(second, first);
     settle_passwords(first.objects, second.objects);
     settle_passwords(second.objects, first.objects);
     SetupComparison compared{.is_partial = is_first_cut || is_second_cut};

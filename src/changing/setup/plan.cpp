@@ -56,6 +56,7 @@ public:
     {
         for (auto const& wanted : m_desired.objects) {
             auto object = supported(wanted);
+            object.fields.erase("password_command"); // a preview has not run it
             if (auto const* const there = find_anywhere(m_actual, wanted.id)) {
                 compare(*there, std::move(object));
             } else if (auto const obstacle = missing_for(object)) {

@@ -29,7 +29,7 @@ struct Setup {
     std::vector<std::string> notes{}; ///< what was passed over, and other doubts
     /// Queues that definitions give no type, and that count as classic because their vhost has no other default there.
     std::set<Identity> untyped{};
-    std::vector<std::string> commands{}; ///< that were run for passwords, in words
+    std::vector<std::string> commands{}; ///< a note on each password_command: whether it was run
 };
 
 struct ReadOptions {

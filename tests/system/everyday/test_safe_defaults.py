@@ -37,3 +37,15 @@ def test_mirrored_queues_lose_their_replicas_only_with_consent(cluster, vhost, t
     cluster.rmqha("setup restore", file, "--accept", "replication", "--dry-run")
     cluster.rmqha("setup restore", file, "--quorum")
     assert vhost.queue_types() == {"orders": "quorum"}
+
+
+def test_only_apply_runs_a_password_command(cluster, tmp_path):
+    mark = tmp_path / "ran"
+    file = f'users = [{{ name = "commanded", password_command = "touch {mark}; echo secret" }}]'
+    for line, code in (("plan -", 1), ("apply - --dry-run", 0), (f"diff - {cluster.context}", 1)):
+        assert "not compared" in cluster.rmqha("setup " + line, stdin=file, exits=code).out
+    assert not mark.exists()
+    cluster.rmqha("setup apply -", stdin=file)
+    mark.unlink()
+    assert "nothing to change" in cluster.rmqha("setup plan -", stdin=file, exits=3)
+    assert not mark.exists()
