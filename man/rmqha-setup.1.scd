@@ -208,7 +208,8 @@ them at the end, even if it is interrupted.
 
 ## export
 
-Writes the cluster's definitions, with hashes in place of passwords. Secrets in parameters, such as the passwords in the
+Writes the cluster's definitions for review and version control; for a backup, use *backup*. Password hashes are left
+out. Secrets in parameters, such as the passwords in the
 URIs of shovels and federation upstreams, become variables, and a note names them. Queues with _auto\_delete_ or
 _x-expires_ are left out; *backup* has them.
 
@@ -221,8 +222,12 @@ _FILE_
 	@help. The file has the permissions in these vhosts, and *apply --prune* of it reaches no others. *--vhost* does not
 	limit the export.
 
+*--password-hashes*
+	@help. Keep such a file secret: a hash is quick to test against guesses.
+
 *--no-passwords*
-	@help. *apply* of such a file leaves the passwords of existing users as they are, and cannot create a user.
+	@help. *apply* of such a file leaves the passwords of existing users as they are, and cannot create a user. JSON lists
+	the users as _users\_without\_passwords_, which RabbitMQ's own import ignores: it would clear their passwords.
 
 *--graph* _dot|mermaid_
 	@help. It has the exchanges, queues and bindings; dashed arrows for dead letters and alternate exchanges; and bold ones
@@ -343,7 +348,7 @@ _vhosts_
 _users_
 	_name_, _tags_, _limits_, and one of _password_file_ (relative to this file), _password_command_,
 	_password_variable_, _password_hash_ with _hashing_algorithm_, or _plain_text_password_. Fields that are left out
-	are not changed. An empty _password_hash_ means no password, as for a user who logs in with a certificate; the
+	are not changed, but a new user needs one of these five. An empty _password_hash_ means no password, as for a user who logs in with a certificate; the
 	other four must not be empty. A password is sent to the broker, which checks it by its own rules and hashes it, so
 	use TLS. *plan*, *diff* and *--dry-run* never run a _password_command_, and say that this password is not compared.
 

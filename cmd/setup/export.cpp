@@ -29,7 +29,8 @@ namespace {
 struct ExportOptions {
     std::string file;
     OnlyVhosts vhosts;
-    bool no_passwords = false;
+    bool password_hashes = false;
+    bool no_passwords = false; ///< only states the default
     std::string graph;
 };
 
@@ -80,8 +81,8 @@ setup::Exported exported_definitions(Context& context, ExportOptions const& opti
                                          base::counted(static_cast<std::uint64_t>(queues), "queue"),
                                          title_of(*temporary.begin())));
     }
-    if (options.no_passwords) {
-        setup::remove_password_hashes(state.setup);
+    if (!options.password_hashes && setup::remove_password_hashes(state.setup) && !options.no_passwords) {
+        context.console.note("leaving out the password hashes; for a backup, use `rmqha setup backup`");
     }
     bool const toml = options.file.empty() ? context.wants_table() : config::is_toml(options.file);
     return toml ? setup::to_toml(state.setup) : setup::to_definitions(state.setup, state.version);
@@ -150,16 +151,20 @@ void add_setup_export(Command setup)
     exporting.add_text("file", options->file, "FILE",
                        "file to write or replace: TOML (*.toml) or definitions (default: standard output)");
     add_vhost_limit(exporting, options->vhosts, "only this vhost, without users and global parameters");
-    exporting.add_flag("--no-passwords", options->no_passwords,
-                       "leave out the users' password hashes; passwords in shovels and upstreams are never exported");
-    exporting.add_choice("--graph", options->graph, {"dot", "mermaid"},
-                         "draw the vhost of --vhost instead, for Graphviz or Mermaid, with its dead ends marked");
+    auto const hashes =
+        exporting.add_flag("--password-hashes", options->password_hashes,
+                           "include the users' password hashes; passwords in shovels and upstreams are never exported");
+    exporting.add_flag("--no-passwords", options->no_passwords, "leave out the password hashes (default)")
+        .excludes(hashes);
+    exporting
+        .add_choice("--graph", options->graph, {"dot", "mermaid"},
+                    "draw the vhost of --vhost instead, for Graphviz or Mermaid, with its dead ends marked")
+        .excludes(hashes);
     exporting.set_examples(
-        {{"rmqha setup export shop.toml --no-passwords", "keep the definitions under version control"},
+        {{"rmqha setup export shop.toml", "keep the definitions under version control"},
          {"rmqha setup export team.toml --only-vhost team", "a file that reaches no other vhost"},
          {"rmqha setup export --graph dot --vhost shop | dot -Tsvg > shop.svg", "draw a vhost"},
-         {"rmqha setup export --format json", "definitions that RabbitMQ can import"}});
-    exporting.option("--no-passwords").unused_if(with({exporting.option("--graph")}), "a graph has no passwords");
+         {"rmqha setup export --format json --password-hashes", "definitions that RabbitMQ can import"}});
     exporting.option("--format")
         .unused_if(both(with({exporting.option("--graph")}), without({exporting.option("file")})),
                    "--graph chooses the format");

@@ -97,6 +97,7 @@ SetupRun prepare(Context& context, session::Management& api, setup::Setup const&
     }
     auto run = begin_run(context, api, request.planning);
     run.notes = files.commands;
+    run.options.requires_passwords = true;
     auto desired = setup::desired_of(context, files, run.actual, setup::Listing::partial);
     if (!request.vhosts.empty()) {
         limit_to_vhosts(context, request.vhosts, desired);

@@ -86,12 +86,14 @@ bool keep_visible(Desired const& side, Desired& other)
     return size() < before;
 }
 
-/// A user without a password in its file, or with a command that was not run, matches any password of `other`.
-void ignore_unstated_passwords(Desired& side, Desired& other)
+/// A password_command was not run, so it matches any password of `other`. Against a cluster, so does a user without a
+/// password, as in an export.
+void ignore_unstated_passwords(Desired& side, Desired& other, bool is_other_a_cluster)
 {
     for (auto& user : side.objects) {
-        if (user.id.kind != Kind::user || user.fields.contains("password_hash") ||
-            user.fields.contains("plain_text_password")) {
+        bool const is_unstated = user.id.kind == Kind::user && !user.fields.contains("password_hash") &&
+                                 !user.fields.contains("plain_text_password");
+        if (!user.fields.contains("password_command") && !(is_unstated && is_other_a_cluster)) {
             continue;
         }
         user.fields.erase("password_command");
@@ -137,8 +139,8 @@ SetupComparison diff_of(DiffSide before, DiffSide after, std::set<std::string> c
     }
     bool const is_second_cut = keep_visible(first, second);
     bool const is_first_cut = keep_visible(second, first);
-    ignore_unstated_passwords(first, second);
-    ignore_unstated_passwords(second, first);
+    ignore_unstated_passwords(first, second, cluster != nullptr);
+    ignore_unstated_passwords(second, first, begins_with_cluster);
     settle_passwords(first.objects, second.objects);
     settle_passwords(second.objects, first.objects);
     SetupComparison compared{.is_partial = is_first_cut || is_second_cut};

@@ -209,15 +209,18 @@ void escape_entry(ordered_json& entry, std::string_view list, PasswordVariables&
 
 } // namespace
 
-void remove_password_hashes(Desired& actual)
+bool remove_password_hashes(Desired& actual)
 {
+    bool removed = false;
     for (auto& object : actual.objects) {
         // An empty hash is no secret, and says that the user logs in with a certificate.
         if (object.id.kind == Kind::user && !text_of(object, "password_hash").empty()) {
             object.fields.erase("password_hash");
             object.fields.erase("hashing_algorithm");
+            removed = true;
         }
     }
+    return removed;
 }
 
 Exported to_toml(Desired const& actual)
@@ -265,6 +268,13 @@ Exported to_definitions(Desired const& actual, std::string const& version)
         (escaped != plain || !release::has(version, release::Feature::classic_queue_type_argument))) {
         escaped = {{"rabbitmq_version", version}};
         escaped.update(plain);
+    }
+    if (std::ranges::any_of(actual.objects, [](Object const& one) {
+            return one.id.kind == Kind::user && !one.fields.contains("password_hash");
+        })) {
+        auto users = std::move(escaped["users"]);
+        escaped.erase("users");
+        escaped[k_users_without_passwords] = std::move(users);
     }
     return {.text = file_of(escaped), .variables = secrets.names()};
 }

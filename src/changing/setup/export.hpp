@@ -14,8 +14,12 @@ struct Exported {
     std::vector<std::string> variables;
 };
 
-/// Applied again, such users keep the passwords that they have.
-void remove_password_hashes(Desired& actual);
+/// The list of users in JSON without their hashes. RabbitMQ's import ignores it; in "users", it would clear their
+/// passwords. Source: put_user() in rabbit_auth_backend_internal.erl.
+inline constexpr auto k_users_without_passwords = "users_without_passwords";
+
+/// Applied again, such users keep the passwords that they have. Returns whether there was a hash.
+bool remove_password_hashes(Desired& actual);
 
 /// As parse_setup() reads it, one line per object, without what has its usual value.
 Exported to_toml(Desired const& actual);

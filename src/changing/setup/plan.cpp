@@ -56,9 +56,14 @@ public:
     {
         for (auto const& wanted : m_desired.objects) {
             auto object = supported(wanted);
-            object.fields.erase("password_command"); // a preview has not run it
+            bool const has_command = object.fields.erase("password_command") > 0; // a preview has not run it
             if (auto const* const there = find_anywhere(m_actual, wanted.id)) {
                 compare(*there, std::move(object));
+            } else if (m_options.requires_passwords && wanted.id.kind == Kind::user && !has_command &&
+                       !object.fields.contains("password_hash")) {
+                m_plan.obstacles.push_back({title_of(wanted.id), "a new user needs a password",
+                                            "Give its password_file, or apply a backup or an export with "
+                                            "--password-hashes. For no password, give an empty password_hash."});
             } else if (auto const obstacle = missing_for(object)) {
                 m_plan.obstacles.push_back(*obstacle);
             } else {

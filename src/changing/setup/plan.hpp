@@ -61,6 +61,7 @@ struct PlanOptions {
     bool within_counts = false;        ///< the user agreed to the counts of messages: delete no more than these
     std::optional<Identity> removed{}; ///< delete this object, whatever the files say
     bool is_tenant = false;            ///< the user cannot import definitions or change its permissions
+    bool requires_passwords = false;   ///< a new user without a password, or an empty hash, is an obstacle
 };
 
 /// The actual state is what a cluster's own definitions want of it. Takes linear time, but for the sorting.

@@ -5,6 +5,7 @@
 #include "release/features.hpp"
 #include "setup/binding_types.hpp"
 #include "setup/entry.hpp"
+#include "setup/export.hpp"
 #include "setup/ownership.hpp"
 #include "setup/reported_fields.hpp"
 #include "setup/secrets.hpp"
@@ -75,6 +76,10 @@ public:
 
     Setup read()
     {
+        if (m_root.contains(k_users_without_passwords) && !m_root.contains("users")) {
+            m_root["users"] = std::move(m_root[k_users_without_passwords]);
+            m_root.erase(k_users_without_passwords);
+        }
         m_one_vhost = is_of_one_vhost(m_root);
         if (m_one_vhost) {
             take_vhost();

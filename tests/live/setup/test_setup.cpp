@@ -19,7 +19,7 @@ namespace {
 /// `rmqha setup` with the whole cluster under test, which has at the end what it had at first.
 class Setups {
 public:
-    Setups() { REQUIRE(run({"export", start()}).status == 0); }
+    Setups() { REQUIRE(run({"export", start(), "--password-hashes"}).status == 0); }
     Setups(Setups const&) = delete;
     Setups& operator=(Setups const&) = delete;
     ~Setups()
@@ -169,7 +169,7 @@ TEST_CASE("random set-ups are reached from each other", "[live]")
         CHECK(setups.run({"plan", file, "--prune-cluster"}).output == "nothing to change\n");
     }
     auto const copy = (setups.folder.path() / "copy.toml").string();
-    REQUIRE(setups.run({"export", copy}).status == 0);
+    REQUIRE(setups.run({"export", copy, "--password-hashes"}).status == 0);
     CHECK(setups.run({"diff", copy, setups.cluster.name()}).status == 0);
 }
 
