@@ -215,8 +215,13 @@ _x-expires_ are left out; *backup* has them.
 
 _FILE_
 	A name that ends in .toml selects TOML. Any other selects JSON, which RabbitMQ can import if it contains no
-	variables. The file is readable by its owner only. An existing file is replaced, except with *--dry-run*. Without
-	_FILE_, the definitions go to standard output: as TOML or, with *--format* json, as JSON.
+	variables. The file is readable by its owner only. An earlier export is replaced. Without
+	_FILE_, the definitions go to standard output: as TOML or, with *--format* json, as JSON. The name of a picture, such
+	as _shop.svg_, is refused, and so is that of a graph without *--graph*.
+
+*--force*
+	@help. That is a file written by hand, a backup, or an export to which somebody has added comments, variables or
+	passwords.
 
 *--only-vhost* _VHOST_
 	@help. The file has the permissions in these vhosts, and *apply --prune* of it reaches no others. *--vhost* does not

@@ -435,6 +435,9 @@ override a refusal. These options do:
 :  cluster init
 :  Overwrite files that were changed. Secrets are kept.
 |  *--force*
+:  setup export
+:  Overwrite a file that is not an earlier export.
+|  *--force*
 :  site switch
 :  With *--disaster*, give the active site up even if it answers.
 |  *--force*

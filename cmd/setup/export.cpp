@@ -6,6 +6,7 @@
 #include "cmd/setup/source.hpp"
 
 #include "base/file.hpp"
+#include "base/shell.hpp"
 #include "base/units.hpp"
 #include "config/document.hpp"
 #include "output/json.hpp"
@@ -32,6 +33,7 @@ struct ExportOptions {
     bool password_hashes = false;
     bool no_passwords = false; ///< only states the default
     std::string graph;
+    bool force = false;
 };
 
 std::string graph_text(Context& context, ExportOptions const& options)
@@ -106,6 +108,35 @@ void write_export(Context& context, std::string const& file, std::string const& 
     }
 }
 
+/// Throws Error(usage) for a name that promises another format, and for a file that only --force may replace.
+void check_file(ExportOptions const& options)
+{
+    auto const ending = std::filesystem::path(options.file).extension().string();
+    auto const file = base::shell_word(options.file);
+    if (std::set<std::string>{".svg", ".png", ".pdf"}.contains(ending)) {
+        throw base::Error(base::ExitCode::usage, options.file + ": an export is text, not a picture",
+                          fmt::format("Let Graphviz draw it: rmqha setup export --graph dot | dot -T{} > {}",
+                                      ending.substr(1), file));
+    }
+    if (options.graph.empty() && std::set<std::string>{".dot", ".gv", ".mmd", ".mermaid"}.contains(ending)) {
+        throw base::Error(base::ExitCode::usage, options.file + ": the name is that of a graph",
+                          fmt::format("Add --graph {}. For the definitions, choose a name that ends in .toml or .json.",
+                                      ending.starts_with(".m") ? "mermaid" : "dot"));
+    }
+    base::require_writable(options.file);
+    std::error_code unknown; // then writing tells why
+    // With "/dev/stdout > FILE" the shell has emptied the file, and with ">>" nothing is replaced.
+    if (options.force || options.file.starts_with("/dev/") ||
+        !std::filesystem::is_regular_file(options.file, unknown)) {
+        return;
+    }
+    if (auto const text = base::read_file(options.file).value_or("");
+        !text.empty() && !(options.graph.empty() ? setup::is_export(text) : output::is_graph_text(text))) {
+        throw base::Error(base::ExitCode::usage, options.file + ": exists, and has content that no such export wrote",
+                          "Choose another name, or replace it with --force.");
+    }
+}
+
 base::ExitCode write_out(Context& context, ExportOptions const& options)
 {
     if (options.file.ends_with(".yaml") || options.file.ends_with(".yml")) {
@@ -115,15 +146,8 @@ base::ExitCode write_out(Context& context, ExportOptions const& options)
     if (!options.vhosts.has(context.settings().vhost)) {
         warn_if_typed(context, "--vhost", "--only-vhost names the vhosts");
     }
-    auto const ending = std::filesystem::path(options.file).extension().string();
-    if (options.graph.empty() &&
-        std::set<std::string>{".dot", ".gv", ".mmd", ".mermaid", ".svg", ".png", ".pdf"}.contains(ending)) {
-        context.console.warn(options.file + " gets the definitions; for a drawing, add --graph dot or --graph mermaid");
-    } else if (std::set<std::string>{".svg", ".png", ".pdf"}.contains(ending)) {
-        context.console.warn(options.file + " gets text; Graphviz or Mermaid makes the picture from that");
-    }
     if (!options.file.empty()) {
-        base::require_writable(options.file);
+        check_file(options);
     }
     auto const exported = options.graph.empty()
                               ? exported_definitions(context, options)
@@ -149,7 +173,7 @@ void add_setup_export(Command setup)
     auto const exporting =
         setup.add_command("export", "Write the cluster's definitions in the format that apply reads, or draw a vhost");
     exporting.add_text("file", options->file, "FILE",
-                       "file to write or replace: TOML (*.toml) or definitions (default: standard output)");
+                       "file to write: TOML (*.toml) or definitions (default: standard output)");
     add_vhost_limit(exporting, options->vhosts, "only this vhost, without users and global parameters");
     auto const hashes =
         exporting.add_flag("--password-hashes", options->password_hashes,
@@ -160,6 +184,7 @@ void add_setup_export(Command setup)
         .add_choice("--graph", options->graph, {"dot", "mermaid"},
                     "draw the vhost of --vhost instead, for Graphviz or Mermaid, with its dead ends marked")
         .excludes(hashes);
+    exporting.add_flag("--force", options->force, "replace FILE even if it is not an earlier export");
     exporting.set_examples(
         {{"rmqha setup export shop.toml", "keep the definitions under version control"},
          {"rmqha setup export team.toml --only-vhost team", "a file that reaches no other vhost"},

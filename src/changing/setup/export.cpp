@@ -14,6 +14,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <map>
 
@@ -22,6 +23,8 @@ namespace {
 
 using nlohmann::json;
 using nlohmann::ordered_json;
+
+constexpr std::string_view k_toml_header = "# The definitions of a RabbitMQ cluster: see rmqha-setup(1).\n";
 
 /// Puts variables in place of passwords.
 class PasswordVariables {
@@ -207,7 +210,51 @@ void escape_entry(ordered_json& entry, std::string_view list, PasswordVariables&
     }
 }
 
+/// An export has variables only for passwords and for null, and writes any other "${" as "$${".
+bool has_own_variable(std::string_view text)
+{
+    for (auto at = text.find("${"); at != std::string_view::npos; at = text.find("${", at + 1)) {
+        auto const variable = text.substr(at, text.find('}', at) + 1 - at);
+        if (!text.substr(0, at).ends_with('$') && !variable.contains("-password") && variable != k_null_variable) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/// Of TOML, whose strings may hold a "#".
+bool has_comment(std::string_view text)
+{
+    char quote = 0;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        if (quote == 0 && text[at] == '#') {
+            return true;
+        }
+        if (quote == '"' && text[at] == '\\') {
+            ++at;
+        } else if (text[at] == '"' || text[at] == '\'') {
+            quote = quote == 0 ? text[at] : quote == text[at] ? '\0' : quote;
+        }
+    }
+    return false;
+}
+
 } // namespace
+
+bool is_export(std::string const& text)
+{
+    if (std::ranges::any_of(std::array{"password_file", "password_command", "password_variable", "plain_text_password"},
+                            [&text](char const* field) { return text.contains(field); })) {
+        return false;
+    }
+    if (text.starts_with(k_toml_header)) {
+        return !has_comment(std::string_view(text).substr(k_toml_header.size())) && !has_own_variable(text);
+    }
+    auto const root = base::parsed_json<ordered_json>(text);
+    return root.is_object() && root.contains("bindings") && root.contains("policies") &&
+           !root.contains("rabbit_version") && text == file_of(root) &&
+           (root.contains("rabbitmq_version") || !has_own_variable(text));
+}
 
 bool remove_password_hashes(Desired& actual)
 {
@@ -230,7 +277,7 @@ Exported to_toml(Desired const& actual)
     for (auto const& object : actual.objects) {
         lists[object.id.kind] += line_of(object, secrets);
     }
-    std::string text = "# The definitions of a RabbitMQ cluster: see rmqha-setup(1).\n";
+    std::string text(k_toml_header);
     for (auto const& form : forms()) {
         auto const& lines = lists[form.kind];
         text +=

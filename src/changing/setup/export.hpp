@@ -26,7 +26,11 @@ Exported to_toml(Desired const& actual);
 /// The same as definitions that RabbitMQ imports, unless they have variables. `version` is that of the cluster.
 Exported to_definitions(Desired const& actual, std::string const& version);
 
-/// The same with all passwords, as exported by a broker of this version. Begins with the cluster's ID.
+/// Whether to_toml() or to_definitions() may have written it, so that a new export loses nothing of its author's: it
+/// has their layout, and no comment, variable or source of a password that they do not write. A backup is no export.
+bool is_export(std::string const& text);
+
+/// Definitions with all passwords, as exported by a broker of this version. Begins with the cluster's ID.
 std::string to_backup(Desired const& actual, std::string const& version, std::string const& cluster_id);
 
 } // namespace rmqha::setup

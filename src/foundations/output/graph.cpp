@@ -90,4 +90,10 @@ std::string mermaid_text(Graph const& graph)
     return text;
 }
 
+bool is_graph_text(std::string const& text)
+{
+    return (text.starts_with("digraph {\n  graph [label=") && text.contains("  edge [fontname=Helvetica,")) ||
+           (text.starts_with("flowchart LR\n  %% ") && text.contains("\n  classDef marked fill:"));
+}
+
 } // namespace rmqha::output

@@ -32,4 +32,7 @@ std::string dot_text(Graph const& graph);
 /// A flowchart of Mermaid.
 std::string mermaid_text(Graph const& graph);
 
+/// Whether it begins as dot_text() or mermaid_text() would.
+bool is_graph_text(std::string const& text);
+
 } // namespace rmqha::output

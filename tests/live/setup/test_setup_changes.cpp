@@ -208,7 +208,8 @@ TEST_CASE("a dry run writes and deletes no file, and rotation spares other clust
     CHECK(backup({}).at("deleted").size() == 1);
     CHECK(base::read_file(first) == text);
 
-    CHECK(site.run({"export", first, "--dry-run"}).output == "would replace " + first + "\n");
+    CHECK(site.run({"export", first}).status == 64);
+    CHECK(site.run({"export", first, "--force", "--dry-run"}).output == "would replace " + first + "\n");
     CHECK(base::read_file(first) == text);
 }
 

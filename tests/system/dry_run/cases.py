@@ -150,7 +150,7 @@ CASES = [
     reads("setup plan setup.toml --prune"),
     reads("setup diff setup.toml three"),
     plans("setup apply setup.toml --prune --replace"),
-    plans("setup export setup.toml"),
+    plans("setup export setup.toml --force"),
     plans("setup backup --dir backups --keep 1", needs="back_up"),
     plans("setup restore definitions.json", needs="export_with_one_more_vhost"),
 

@@ -65,3 +65,13 @@ def test_an_export_has_no_hashes_and_changes_no_password(cluster, vhost, tmp_pat
     cluster.api("DELETE", "users/exported")
     assert "a new user needs a password" in cluster.rmqha("setup apply", file, exits=3).flat
     assert cluster.api("GET", "users/exported") is None
+
+
+@pytest.mark.parametrize("words", [["a.toml"], ["a.json"], ["a.dot", "--graph", "dot"], ["a.mmd", "--graph", "mermaid"]])
+def test_an_export_replaces_only_an_export(cluster, tmp_path, words):
+    file = tmp_path / words[0]
+    file.write_text("# mine\n")
+    cluster.rmqha("setup export", file, *words[1:], "--yes", exits=64)
+    assert file.read_text() == "# mine\n"
+    cluster.rmqha("setup export", file, *words[1:], "--force")
+    cluster.rmqha("setup export", file, *words[1:])
