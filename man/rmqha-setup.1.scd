@@ -185,7 +185,8 @@ exchanges. There they are set after the replacements, so that the new route for 
 A user never has more rights in between than before or after. While both its permissions and its topic permissions
 change, it gets interim permissions, which allow only what the old and the new ones both allow. They also close an
 exchange that is being replaced, until its topic permissions are back. If the broker refuses a topic permission, the new
-permissions are not set either.
+permissions are not set either. If it refuses the interim permissions, apply stops with exit code 3. Recent releases
+refuse a pattern of more than 1,024 bytes; then change permissions and topic permissions in two runs, those that restrict first.
 
 Apply asks before it deletes anything or drops messages. Right before deleting a queue or vhost, it counts the
 messages again, and skips the deletion if there are more than you agreed to. *--yes* agrees to any number. If a

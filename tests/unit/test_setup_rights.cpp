@@ -37,6 +37,7 @@ TEST_CASE("while topic permissions change, a user may only do what it may before
     auto const after = writer_of("^(b|c)$", "b");
     auto const steps = setup::steps_of(setup::plan_of(after, before, {.prune = true}), after, before, {});
     REQUIRE(steps.first.size() == 1);
+    CHECK(steps.first.front().kind == setup::StepKind::interim);
     CHECK(writable_with(steps.first.front().objects.front()) == "c");
     REQUIRE(steps.second.size() == 3);
     CHECK(steps.second.back().kind == setup::StepKind::grant);

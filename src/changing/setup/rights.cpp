@@ -20,7 +20,7 @@ std::string narrowed(std::string const& before, std::string const& after, std::v
         return fmt::format(R"((?=[\s\S]*?(?:{})))", pattern.empty() ? "^$" : pattern);
     };
     return fmt::format("{}^{}{}{}", k_interim_mark, closed.empty() ? "" : "(?!" + base::pattern_for(closed) + ")",
-                       anywhere(before), anywhere(after));
+                       anywhere(before), before == after ? "" : anywhere(after));
 }
 
 } // namespace

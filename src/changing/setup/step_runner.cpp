@@ -77,6 +77,7 @@ void StepRunner::take(Step const& step)
 {
     switch (step.kind) {
     case StepKind::request:
+    case StepKind::interim:
         return send(step);
     case StepKind::deletion:
         return remove(step);
@@ -125,6 +126,14 @@ void StepRunner::send(Step const& step)
         if (step.kind == StepKind::deletion) {
             m_deleted.insert(step.objects.front().id);
         }
+    } else if (step.kind == StepKind::interim) {
+        throw Error(ExitCode::partial,
+                    fmt::format("{}: the broker refuses the interim permissions: {}; {} of {} steps were taken",
+                                title_of(step.objects.front().id),
+                                masked_text(refusal_in_words(response), step.objects.front().secrets), m_done, m_steps),
+                    "They join the old and the new patterns, so that the user never has more rights in between. "
+                    "Correct or shorten the patterns, or change permissions and topic permissions in two runs, those "
+                    "that restrict first.");
     } else if (step.objects.size() > 1) { // one of them is refused; the broker may have done the others before it
         auto const middle = step.objects.begin() + std::ssize(step.objects) / 2;
         send(import_step({step.objects.begin(), middle}, m_version));

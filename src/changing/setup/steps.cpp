@@ -14,6 +14,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <set>
 
 namespace rmqha::setup {
@@ -131,11 +132,7 @@ public:
         for (auto const& change : m_plan.changes) {
             sort_in(change);
         }
-        for (auto const& [id, transition] : m_transitions) {
-            if (transition.interim) {
-                m_made[Kind::permission].push_back(*transition.interim);
-            }
-        }
+        add_interim_permissions();
         for (auto const kind : {Kind::user, Kind::permission, Kind::global_parameter}) {
             add_imports(m_made[kind], m_steps.first);
         }
@@ -179,6 +176,24 @@ public:
     }
 
 private:
+    /// They precede all other steps, the longest pattern first: if the broker has a limit for that, nothing has
+    /// changed.
+    void add_interim_permissions()
+    {
+        std::vector<Step> steps;
+        for (auto const& [id, transition] : m_transitions) {
+            if (transition.interim) {
+                steps.push_back(import_step({*transition.interim}, m_options.version));
+                steps.back().kind = StepKind::interim;
+            }
+        }
+        std::ranges::stable_sort(steps, std::greater(), [](Step const& step) {
+            return std::ranges::max(step.objects.front().fields | std::views::values |
+                                    std::views::transform([](std::string const& pattern) { return pattern.size(); }));
+        });
+        m_steps.first.insert_range(m_steps.first.begin(), steps);
+    }
+
     void sort_in(Change const& change)
     {
         if (is_deletion(change)) {

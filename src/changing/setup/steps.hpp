@@ -14,6 +14,7 @@ enum class StepKind {
     binding,    ///< over AMQP, since JSON cannot carry its arguments; it has no request
     parameters, ///< starts shovels and federation links
     grant,      ///< permissions that must not be given without their topic permissions
+    interim,    ///< permissions without which the later steps would widen a user's rights: see rights.hpp
 };
 
 /// What makes, changes or deletes something.

@@ -75,3 +75,13 @@ def test_an_export_replaces_only_an_export(cluster, tmp_path, words):
     assert file.read_text() == "# mine\n"
     cluster.rmqha("setup export", file, *words[1:], "--force")
     cluster.rmqha("setup export", file, *words[1:])
+
+
+def test_apply_stops_when_the_interim_permissions_are_refused(cluster, vhost):
+    cluster.add_user("narrow", "secret", vhost.name)
+    cluster.api("PUT", f"topic-permissions/{vhost.path}/narrow", {"exchange": "amq.topic", "write": "^a", "read": "^a"})
+    before = cluster.api("GET", "topic-permissions"), cluster.api("GET", "permissions")
+    file = """permissions = [{ user = "narrow", write = "[z-a]" }]
+topic_permissions = [{ user = "narrow", exchange = "amq.topic", write = ".*", read = ".*" }]"""
+    assert "interim permissions" in vhost.rmqha("setup apply - --yes", stdin=file, exits=3).flat
+    assert (cluster.api("GET", "topic-permissions"), cluster.api("GET", "permissions")) == before
