@@ -160,7 +160,8 @@ _FILE_
 
 *--prune-cluster*
 	@help. A vhost that is protected from deletion stays. The user who is logged in is never deleted, and
-	neither option deletes that user's permissions.
+	neither option deletes that user's permissions. A user with the tag _protected_ stays too, and keeps its permissions
+	unless the files list that user.
 
 *--replace*
 	@help. A replaced queue loses its messages. Messages published while a queue or exchange is missing are lost too.

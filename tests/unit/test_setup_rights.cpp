@@ -60,3 +60,17 @@ TEST_CASE("an exchange that is replaced is closed until its topic permissions ar
     REQUIRE(setup::resume({*transition.last}, desired, interrupted, {}).size() == 1);
     CHECK(writable_with(desired.objects.at(0)) == "abc");
 }
+
+TEST_CASE("a protected user and its permissions are not pruned, unless the files list it", "[setup]")
+{
+    auto const actual = test::desired(R"(vhosts = ["/"]
+users = [{ name = "provider", tags = ["monitoring", "protected"] }, "old"]
+permissions = [{ user = "provider", read = ".*" }]
+topic_permissions = [{ user = "provider", exchange = "amq.topic" }])");
+    auto const pruned = [&](std::string const& users) {
+        auto const wanted = test::desired("vhosts = ['/']\npermissions = []\ntopic_permissions = []\nusers = " + users);
+        return test::changes_in(setup::plan_of(wanted, actual, {.prune = true, .prune_cluster = true}));
+    };
+    CHECK(pruned("[]") == std::vector<std::string>{R"(remove user "old")"});
+    CHECK(pruned("['provider', 'old']").size() == 2);
+}

@@ -13,6 +13,19 @@ bool is_of_cluster(Kind kind)
     return kind == Kind::vhost || kind == Kind::user || kind == Kind::global_parameter;
 }
 
+/// Whether it is a user with the tag "protected" that the files do not have, or one of its permissions. The management
+/// API refuses to delete such a user (RabbitMQ 4.2); providers mark their own monitoring user so.
+bool is_of_protected_user(Identity const& id, Desired const& desired, Desired const& actual)
+{
+    if (id.kind != Kind::user && id.kind != Kind::permission && id.kind != Kind::topic_permission) {
+        return false;
+    }
+    Identity const user{.kind = Kind::user, .names = {id.names.front()}};
+    auto const* const there = find_object(actual.objects, user);
+    return there != nullptr && field_of(*there, "tags").contains(R"("protected")") &&
+           find_object(desired.objects, user) == nullptr;
+}
+
 } // namespace
 
 bool is_of_broker(Identity const& id)
@@ -81,7 +94,8 @@ void prune(Desired const& desired, Desired const& actual, PlanOptions const& opt
             plan.obstacles.push_back({title_of(id), self ? "this user is logged in" : "the broker needs it",
                                       self ? "Run this command as another administrator." : "Leave it as it is."});
         }
-        if (((in_files || !covered || temporary.contains(id)) && !named) || is_of_broker(id) || self) {
+        bool const stays = in_files || !covered || temporary.contains(id) || is_of_protected_user(id, desired, actual);
+        if ((stays && !named) || is_of_broker(id) || self) {
             continue;
         }
         auto const owners = owners_of(id);

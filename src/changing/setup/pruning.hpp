@@ -18,7 +18,7 @@ bool is_of_broker(Identity const& id);
 
 /// Adds what of `actual` the files leave out: to the changes as far as the options delete it, else to not_in_files.
 /// What goes with something else, as a vhost's queues do, is not listed by itself. Exchanges and queues that the broker
-/// names (amq.*), and who is logged in with its permissions, are left alone.
+/// names (amq.*) are left alone, and so are protected users and who is logged in, with their permissions.
 void prune(Desired const& desired, Desired const& actual, PlanOptions const& options, Plan& plan);
 
 /// The queues that come and go with their clients, by auto-delete or x-expires, with their bindings. One that is among
