@@ -833,6 +833,10 @@ they were first bound in another order, which the broker does not report, routin
 afterwards; the plan says so, and needs no *--accept* for it. RabbitMQ cannot list a binding that has both arguments and a "~" in its
 routing key: in such a vhost *migrate* stops with HTTP status 500, before anything is changed.
 
+*Permissions.* The user needs all permissions on the queue and on its spare queue, and read on the exchanges that it is bound
+to. *--in-place --plan* checks that. A user without the tag administrator cannot read its permissions, so rmqha sends
+invalid declarations, which change nothing, and which the broker logs as errors.
+
 *Messages.* For messages to keep their routing keys, the user needs permissions on the temporary exchange of *move*.
 AMQP 1.0 clients in the vhost raise an objection, because their messages lose fields. RabbitMQ 4 refuses messages over
 16 MiB by default; the plan says if a queue of RabbitMQ 3 holds some, or may.

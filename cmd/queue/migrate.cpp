@@ -9,6 +9,7 @@
 #include "base/units.hpp"
 #include "migration/collect.hpp"
 #include "migration/in_place.hpp"
+#include "migration/permissions.hpp"
 #include "policy/requests.hpp"
 #include "session/identity.hpp"
 #include "session/management.hpp"
@@ -34,6 +35,7 @@ struct MigrateOptions {
     MigrationWay way;
     std::string version;
     std::string delivery_limit;
+    std::set<std::string> accepted;
 };
 
 void check(MigrateOptions const& options)
@@ -134,9 +136,30 @@ void check_target(Context& context, session::Session& source, session::Session& 
     }
 }
 
-migration::Plan plan_for(Context& context, migration::Facts const& facts, MigrateOptions const& options)
+migration::Plan plan_for(migration::Facts const& facts, MigrateOptions const& options)
 {
-    return plan_of(facts, {.accepted = context.accepted(), .named = !options.choice.names.empty()});
+    return plan_of(facts, {.accepted = options.accepted, .named = !options.choice.names.empty()});
+}
+
+/// The plan, with the user's permissions on the queues that it would replace in place. Unless it is only shown, a
+/// missing permission throws Error(denied).
+migration::Plan checked_plan(session::Session& source, migration::Facts& facts, MigrateOptions const& options)
+{
+    auto plan = plan_for(facts, options);
+    std::vector<std::string> replaced;
+    for (auto const& queue : plan.queues) {
+        if (options.way.in_place && queue.is_candidate() && !queue.is_down()) {
+            replaced.push_back(queue.name);
+        }
+    }
+    facts.denied = migration::missing_permissions(source, facts.source, replaced);
+    if (facts.denied.empty()) {
+        return plan;
+    }
+    if (!options.plan) {
+        throw migration::permission_error(facts.denied.begin()->first, facts.denied.begin()->second);
+    }
+    return plan_for(facts, options);
 }
 
 /// With --to-context, each vhost goes to the vhost of its name there.
@@ -159,7 +182,7 @@ base::ExitCode plan_all_vhosts(Context& context, MigrateOptions const& options)
             }
             auto facts = facts_for(source, target ? &*target : nullptr, options);
             choose(source, options.choice, facts);
-            add_plan(context, report, facts, plan_for(context, facts, options));
+            add_plan(context, report, facts, checked_plan(source, facts, options));
         } catch (base::Error const& error) {
             if (error.code() == base::ExitCode::usage) {
                 throw;
@@ -179,6 +202,7 @@ base::ExitCode plan_all_vhosts(Context& context, MigrateOptions const& options)
 ExitStatus migrate(Context& context, MigrateOptions options)
 {
     options.choice.all = options.choice.all || (options.all_vhosts && options.choice.pattern.empty());
+    options.accepted = context.accepted();
     check(options);
     if (options.all_vhosts) {
         return plan_all_vhosts(context, options);
@@ -193,8 +217,8 @@ ExitStatus migrate(Context& context, MigrateOptions options)
     if (facts.queues.empty() && begun.empty() && !options.way.rollback) {
         context.console.note(k_nothing_to_migrate);
     }
-    auto const plan = options.way.rollback && options.way.in_place ? plan_of_undoing(facts, begun, context.accepted())
-                                                                   : plan_for(context, facts, options);
+    auto const plan = options.way.rollback && options.way.in_place ? plan_of_undoing(facts, begun, options.accepted)
+                                                                   : checked_plan(context, facts, options);
     if (!options.plan) {
         return run_migration(
             context,

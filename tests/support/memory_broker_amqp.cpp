@@ -49,6 +49,9 @@ public:
     {
         amqp::QueueState state{.name = spec.name};
         request((spec.passive ? "find " : "declare ") + spec.name, deadline, [&] {
+            if (json_of(spec.arguments).value("x-message-ttl", 0) < 0) {
+                throw Failure(FailureKind::channel_closed, "PRECONDITION_FAILED - invalid arg 'x-message-ttl'", 406);
+            }
             if (!spec.passive && m_broker.stale_declares[spec.name]-- > 0) {
                 throw Failure(FailureKind::channel_closed, "PRECONDITION_FAILED - inequivalent arg 'x-queue-type'",
                               406);

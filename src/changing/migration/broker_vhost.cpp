@@ -4,11 +4,11 @@
 #include "base/digest.hpp"
 #include "base/json.hpp"
 #include "base/poll.hpp"
-#include "base/random.hpp"
 #include "management/request.hpp"
 #include "management/site_objects.hpp"
 #include "messaging/envelope_value.hpp"
 #include "migration/arguments.hpp"
+#include "migration/permissions.hpp"
 #include "migration/requests.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
@@ -183,29 +183,14 @@ Usage BrokerVhost::usage(std::string const& queue)
     return {.ready = state.messages, .consumers = state.consumers};
 }
 
-/// The broker checks write on the destination, and read on the source, before it finds nothing to unbind. Permissions
-/// go by name, so a queue's name can stand for the source.
 void BrokerVhost::require_permissions(std::vector<std::string> const& queues)
 {
-    amqp::Table const absent{{"x-rmqha-trial", base::random_name()}};
     base::throw_first(run(queues.size(), [&](std::size_t index) {
         auto const& queue = queues[index];
-        auto const aside = spare_name(queue);
-        std::map<std::string, std::string> sources{{queue, ""}, {aside, ""}}; // each with a routing key
-        for (auto const& binding : find(queue) ? bindings(queue) : std::vector<topology::Binding>{}) {
-            sources.insert_or_assign(binding.source, binding.routing_key);
-        }
-        auto const refusal = amqp_of(session_for(queue)).attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
-            for (auto const& [source, key] : sources) {
-                channel.unbind_queue({source, source == queue ? queue : aside, key, absent}, deadline);
-            }
-        });
-        if (refusal && refusal->code() == base::ExitCode::denied) {
-            throw base::Error(
-                base::ExitCode::denied, fmt::format("{}: {}", queue_title(queue), refusal->what()),
-                fmt::format("Nothing was changed. The user needs all permissions on it and on \"{}\", and "
-                            "read on the exchanges that it is bound to.",
-                            aside));
+        auto const bound = find(queue) ? bindings(queue) : std::vector<topology::Binding>{};
+        auto amqp = amqp_of(session_for(queue));
+        if (auto const refusal = binding_refusal(amqp, queue, bound)) {
+            throw permission_error(queue, refusal->what());
         }
     }));
 }

@@ -65,6 +65,7 @@ struct Facts {
     std::optional<std::uint64_t> connection_room{}; ///< the same of max-connections, at both ends; 0 if not known
     base::Duration round_trip{};                    ///< of a request that costs the broker next to nothing
     std::size_t nodes = 1;                          ///< of the target, at least
+    std::map<std::string, std::string> denied{};    ///< queues that the user may not replace in place, with the reason
     bool may_set_policies = true;
     bool relaxed = false; ///< brokers accept declares with other arguments: see k_relaxed_setting
     std::optional<std::int64_t> delivery_limit{}; ///< chosen for the quorum queues; k_unlimited: none

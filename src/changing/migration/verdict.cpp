@@ -2,6 +2,7 @@
 
 #include "base/units.hpp"
 #include "migration/declares.hpp"
+#include "migration/permissions.hpp"
 #include "migration/spare.hpp"
 #include "topology/binding_arguments.hpp"
 #include "topology/dead_letters.hpp"
@@ -38,6 +39,7 @@ public:
 
     std::vector<Reason> reasons()
     {
+        judge_permissions();
         judge_priorities();
         judge_expiry();
         judge_delays();
@@ -56,6 +58,17 @@ private:
     using Test = bool (*)(Subscriber const&);
 
     void add(Reason reason) { m_reasons.push_back(std::move(reason)); }
+
+    void judge_permissions()
+    {
+        if (auto const found = m_facts.denied.find(m_queue.after.name); found != m_facts.denied.end()) {
+            add({.verdict = Verdict::configuration,
+                 .key = "permissions",
+                 .text = found->second,
+                 .remedy = needed_permissions(found->first),
+                 .acceptable = false});
+        }
+    }
 
     void judge_priorities()
     {

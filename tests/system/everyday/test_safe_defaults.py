@@ -85,3 +85,18 @@ def test_apply_stops_when_the_interim_permissions_are_refused(cluster, vhost):
 topic_permissions = [{ user = "narrow", exchange = "amq.topic", write = ".*", read = ".*" }]"""
     assert "interim permissions" in vhost.rmqha("setup apply - --yes", stdin=file, exits=3).flat
     assert (cluster.api("GET", "topic-permissions"), cluster.api("GET", "permissions")) == before
+
+
+@pytest.mark.parametrize("tags", ["policymaker,monitoring", "administrator"])
+def test_the_plan_of_a_migration_checks_the_permissions(cluster, vhost, tmp_path, tags):
+    vhost.client.declare("orders", {})
+    cluster.add_user("team", "secret", vhost.name, tags=tags)
+    (tmp_path / "password").write_text("secret\n")
+    (tmp_path / "password").chmod(0o600)
+    line = (f"queue migrate orders --in-place --delivery-limit 100 --accept default-exchange,declare --user team "
+            f"--password-file {tmp_path}/password")
+    vhost.rmqha(line, "--plan")
+    cluster.api("PUT", f"permissions/{vhost.path}/team", {"configure": "^orders$", "write": ".*", "read": ".*"})
+    assert "orders.rmqha" in vhost.rmqha(line, "--plan", exits=1).flat
+    vhost.rmqha(line, "--yes", exits=77)
+    assert vhost.queue_types() == {"orders": "classic"}
