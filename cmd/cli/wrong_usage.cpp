@@ -101,6 +101,15 @@ void add_namesakes(CLI::App& app, std::string const& word, std::vector<std::stri
     }
 }
 
+/// Whether the command, such as "queue purge QUEUE", removes something, or disturbs nodes or clients.
+bool is_harmful(std::string const& command)
+{
+    auto const verbs = CLI::detail::split(
+        "purge delete close pause kill stop down drain forget dissolve partition restart switch drill stress", ' ');
+    auto const words = CLI::detail::split(command, ' ');
+    return words.size() > 1 && std::ranges::any_of(verbs, [&](auto const& verb) { return words[1].ends_with(verb); });
+}
+
 Error unknown_command(CLI::App& root, std::string const& word)
 {
     auto& app = innermost(root);
@@ -120,6 +129,10 @@ Error unknown_command(CLI::App& root, std::string const& word)
         commands = {command_for_habit(std::span(typed).subspan(known))};
         commands = commands.front().empty() ? commands_about(word) : commands;
         add_namesakes(root, word, commands);
+        // Only the verb matches: "client pause" does not mean "cluster pause", which freezes nodes.
+        std::erase_if(commands, [&](std::string const& one) {
+            return known > 0 && !one.starts_with(typed.front() + " ") && is_harmful(one);
+        });
     }
     std::erase(commands, "");
     for (auto const* const option : {"--context", "--node", "--uri", "--vhost"}) { // else it would reach another place

@@ -1,0 +1,2 @@
+64
+client pause

@@ -1,0 +1,2 @@
+64
+vhost delete limits
