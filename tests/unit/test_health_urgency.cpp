@@ -66,6 +66,14 @@ TEST_CASE("the advice for a queue without consumers fits its role")
     CHECK_THAT(cluster.report().findings.at(0).remedy, Contains(advice) && !Catch::StartsWith("start its consumers"));
 }
 
+TEST_CASE("the advice on the spare queue of a migration is to finish that")
+{
+    test::LivedIn cluster;
+    cluster.leave("q.rmqha", {flow::Role::abandoned, flow::Trend::resting, 50});
+    CHECK_THAT(cluster.report().findings.at(0).remedy,
+               Contains("queue migrate --in-place") && !Contains("delete") && !Contains("q.rmqha"));
+}
+
 TEST_CASE("consumers that come, take messages and go are not told to start")
 {
     test::LivedIn cluster;

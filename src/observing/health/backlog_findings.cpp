@@ -133,6 +133,11 @@ std::vector<base::Advice> unconsumed_advice(flow::QueueKey const& queue, flow::B
         command.insert(command.end(), {"--vhost", queue.first});
         return base::Advice{std::move(text), std::move(command), {queue.second}};
     };
+    if (constexpr std::string_view k_spare = ".rmqha"; queue.second.ends_with(k_spare)) { // see migration::spare_name()
+        return {{"it holds the messages of a queue that is being migrated; if that was interrupted, finish it",
+                 {"queue", "migrate", "--in-place", "--vhost", queue.first},
+                 {queue.second.substr(0, queue.second.size() - k_spare.size())}}};
+    }
     std::vector<std::string> const read_the_log{"failover", "diagnose", "--since", "10m"};
     if (backlog.redelivered > 0) {
         return {{"its consumers take messages and leave without acknowledging them; read their logs, and the broker's",
