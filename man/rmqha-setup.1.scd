@@ -94,11 +94,11 @@ A binding has no fields besides those that identify it, so *set* adds one, and l
 ## delete
 
 Deletes one object, after showing who is affected and asking. If several have that name, as bindings of one exchange
-do, add _KEY=VALUE_ until one is left. _limits_ removes the limits that you name, such as _max-queues_, or else all. The user who is logged in is never
+do, add _KEY=VALUE_ until one is left; a field that does not identify the object is refused. _limits_ removes the limits that you name, such as _max-queues_, or else all. The user who is logged in is never
 deleted, nor are that user's permissions. It exits with 1 if there is no such object.
 
 *--if-exists*
-	@help, or no such vhost. An object whose fields have other values than the given ones is still an error.
+	@help, or no such vhost.
 
 ## restart
 
@@ -139,7 +139,8 @@ _FILE_
 	*--vhost* only chooses the vhost of entries that name none.
 
 *--set* _NAME=VALUE_
-	@help. Other users of the machine can see the value on the command line.
+	@help. Other users of the machine can see the value on the command line. A variable that no file uses, or that is
+	given two values, is refused.
 
 *--set-file* _NAME=FILE_
 	@help. A trailing newline is removed. Plans and errors show _\*\*\*_ for the value, except in the names of

@@ -58,7 +58,7 @@ void read_definition(std::string const& text, policy::PolicyDefinition& definiti
 }
 
 /// Those of --definition, of the arguments and of --add.
-policy::PolicyDefinition given_keys(Context& context, SetOptions const& options)
+policy::PolicyDefinition given_keys(SetOptions const& options)
 {
     policy::PolicyDefinition definition;
     if (!options.definition.empty()) {
@@ -75,7 +75,8 @@ policy::PolicyDefinition given_keys(Context& context, SetOptions const& options)
         auto const key = word.substr(0, equals);
         auto const value = policy::value_of(key, word.substr(equals + 1));
         if (definition.contains(key) && definition.at(key) != value) {
-            context.console.warn(key + " was given more than once, and only the last value counts");
+            throw Error(ExitCode::usage, key + ": given twice, with different values",
+                        fmt::format("Give either {0}={1} or {0}={2}.", key, definition.at(key), value));
         }
         definition[key] = value;
     }
@@ -113,7 +114,7 @@ void check_pattern(SetOptions const& options)
 /// `wanted` with all that the options say; throws Error(usage) when no broker would take it.
 Policy wanted_policy(Context& context, SetOptions const& options, Policy wanted)
 {
-    auto const keys = given_keys(context, options);
+    auto const keys = given_keys(options);
     wanted.pattern = options.pattern.value_or(wanted.pattern);
     wanted.apply_to = options.apply_to.empty() ? wanted.apply_to : options.apply_to;
     wanted.priority = options.priority ? static_cast<double>(*options.priority) : wanted.priority;

@@ -39,7 +39,9 @@ struct ObjectOptions {
     setup::Selector selector(Context& context) const
     {
         auto const& named = setup::kind_named(kind);
-        return {named, context.settings().vhost, name, setup::parse_assignments(named, assignments)};
+        setup::Selector selected{named, context.settings().vhost, name, setup::parse_assignments(named, assignments)};
+        setup::check_selector(selected);
+        return selected;
     }
 };
 
@@ -187,6 +189,7 @@ ExitStatus delete_object(Context& context, ObjectOptions const& options)
         return delete_limits(context, options);
     }
     auto const selector = options.selector(context);
+    setup::require_identifying(selector);
     require_within_scope(context, options, selector, setup::Action::remove);
     session::Management api(context, setup::k_setup_time);
     // A vhost takes its queues along, and the links of others may lead there.
@@ -194,13 +197,6 @@ ExitStatus delete_object(Context& context, ObjectOptions const& options)
                          selector.kind.kind == setup::Kind::vhost ? std::nullopt : setup::scope_of(selector));
     require_rights(selector, run.actual);
     run.options.removed = setup::select_one(selector, run.actual.setup).id;
-    if (auto const field =
-            std::ranges::find(selector.assignments, false, [](auto const& one) { return one.member->identifies; });
-        field != selector.assignments.end()) {
-        context.console.warn(fmt::format("{} only selects the {}, and all of it is deleted; to change a field, use "
-                                         "`rmqha setup set`",
-                                         field->key(), selector.kind.word));
-    }
     return apply_objects(context, api, std::move(run), {});
 }
 
@@ -306,7 +302,7 @@ void add_setup_change(Command setup)
 
     auto const deleting = setup.add_command("delete", "Delete one object; says who is affected, and asks first");
     auto const to_delete =
-        add_object_arguments(deleting, "fields to match, if several objects have this name; VALUE may be \"\"");
+        add_object_arguments(deleting, "fields that identify it, if several objects have this name; VALUE may be \"\"");
     deleting.add_if_exists("object", &to_delete->if_exists);
     deleting.set_examples({{"rmqha setup delete user intern", "also closes its connections"},
                            {"rmqha setup delete binding events destination=mail", "unbind a queue"}});

@@ -82,7 +82,7 @@ ExitCode diff(Context& context, DiffOptions const& options)
     auto unused = typed_variables(context, options.source);
     auto before = read_side(context, options, options.before, notes, unused);
     auto after = read_side(context, options, options.after, notes, unused);
-    warn_of_unused_variables(context, unused);
+    refuse_unused_variables(unused);
     auto const compared = setup::diff_of(std::move(before), std::move(after), compared_vhosts(context, options));
     if (context.wants_table()) {
         std::ranges::for_each(notes, [&](auto const& note) { context.console.answer_line("note: " + note); });

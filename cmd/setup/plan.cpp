@@ -28,7 +28,7 @@ setup::Setup read_files(Context& context, SetupSource const& source)
 {
     auto unused = typed_variables(context, source);
     auto files = read_setup(context, source, unused);
-    warn_of_unused_variables(context, unused);
+    refuse_unused_variables(unused);
     return files;
 }
 

@@ -17,6 +17,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <ranges>
 
 namespace rmqha::cmd {
 
@@ -192,22 +193,24 @@ setup::Setup read_setup(Context& context, SetupSource const& source, std::set<st
 
 std::set<std::string> typed_variables(Context& context, SetupSource const& source)
 {
-    std::set<std::string> names;
+    std::map<std::string, std::string> typed;
     for (auto const& [option, values] : {std::pair("--set", &source.set), {"--set-file", &source.set_file}}) {
         for (auto const& given : context.is_typed(option) ? *values : std::vector<std::string>{}) {
-            if (auto const name = given.substr(0, given.find('=')); !names.insert(name).second) {
-                context.console.warn(
-                    fmt::format("variable {} was given more than once, and only one value counts", name));
+            auto const name = given.substr(0, given.find('='));
+            if (auto const words = option + (" " + given); typed.emplace(name, words).first->second != words) {
+                throw Error(ExitCode::usage, fmt::format("variable {}: given twice, with different values", name),
+                            "Give it once.");
             }
         }
     }
-    return names;
+    return typed | std::views::keys | std::ranges::to<std::set>();
 }
 
-void warn_of_unused_variables(Context& context, std::set<std::string> const& unused)
+void refuse_unused_variables(std::set<std::string> const& unused)
 {
-    for (auto const& name : unused) {
-        context.console.warn(fmt::format("variable {0} has no effect: no file uses ${{{0}}}", name));
+    if (!unused.empty()) {
+        throw Error(ExitCode::usage, fmt::format("variable {0}: no file uses ${{{0}}}", *unused.begin()),
+                    "Correct its name, or leave it out. Definitions exported by RabbitMQ have no variables.");
     }
 }
 

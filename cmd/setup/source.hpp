@@ -40,8 +40,8 @@ bool is_vhost_given(Context& context);
 /// values of --set-file are secret. Takes the variables that the files use out of `unused`.
 setup::Setup read_setup(Context& context, SetupSource const& source, std::set<std::string>& unused);
 
-/// The names of those on the command line.
+/// The names of those on the command line. Throws Error(usage) for one with two values.
 std::set<std::string> typed_variables(Context& context, SetupSource const& source);
-void warn_of_unused_variables(Context& context, std::set<std::string> const& unused);
+void refuse_unused_variables(std::set<std::string> const& unused);
 
 } // namespace rmqha::cmd

@@ -1,3 +1,3 @@
 0
 setup diff a.toml a.toml --set size=
-file a.toml exchanges = ["e"]
+file a.toml exchanges = ["e${size}"]

@@ -350,7 +350,13 @@ Wanted read_entry(json entry, Form const& form, std::string const& place, EntryO
     if (options.strict) {
         members.refuse_others();
     } else if (!options.definitions) {
+        std::vector<std::string> known(form.vhost.empty() ? 0 : 1, std::string(form.vhost));
+        std::ranges::transform(form.members, std::back_inserter(known),
+                               [](Member const& member) { return std::string(member.name); });
         for (auto const& name : members.others()) {
+            if (auto const meant = base::did_you_mean(name, known); !meant.empty()) {
+                throw Error(ExitCode::data, fmt::format("{}: unknown member \"{}\"", place, name), meant.substr(1));
+            }
             notes.push_back(fmt::format("{}: ignoring unknown member \"{}\"", place, name));
         }
     }

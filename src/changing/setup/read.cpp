@@ -191,12 +191,11 @@ private:
             if (!m_version.empty() || name == "schema_version" || std::ranges::contains(known, name)) {
                 continue;
             }
-            if (m_entries.strict) {
+            if (m_entries.strict || base::nearest_word(name, known)) {
                 throw Error(ExitCode::data, fmt::format("{}: unknown member \"{}\"", m_options.path, name),
                             fmt::format("It has: {}.{}", fmt::join(known, ", "), base::did_you_mean(name, known)));
             }
-            m_setup.notes.push_back(fmt::format("{}: ignoring unknown member \"{}\"{}", m_options.path, name,
-                                                base::did_you_mean(name, known)));
+            m_setup.notes.push_back(fmt::format("{}: ignoring unknown member \"{}\"", m_options.path, name));
         }
     }
 

@@ -16,6 +16,8 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <ranges>
 
 namespace rmqha::setup {
 namespace {
@@ -114,6 +116,45 @@ bool is_shown(Member const& member)
 }
 
 } // namespace
+
+void check_selector(Selector const& selector)
+{
+    auto const name = selector.name.value_or("");
+    auto const key = name.substr(0, name.find('='));
+    auto const own_key = name_key(selector.kind.kind);
+    bool const is_key = key == own_key || key.starts_with("x-") ||
+                        std::ranges::contains(assignable_keys(selector.kind) | std::views::keys, key);
+    if (key != name && is_key && !std::ranges::contains(selector.assignments, own_key, &Assignment::key)) {
+        throw Error(
+            ExitCode::usage, fmt::format(R"(expected the NAME of the {}, got "{}=")", selector.kind.word, key),
+            fmt::format("Give the {0} first, without \"{0}=\". If it has an equals sign, repeat it as {0}=NAME.",
+                        own_key));
+    }
+    std::map<std::pair<Member const*, std::string>, std::string> values;
+    for (auto const& given : selector.assignments) {
+        if (values.emplace(std::pair(given.member, given.item), given.text).first->second != given.text) {
+            throw Error(ExitCode::usage, given.key() + ": given twice, with different values",
+                        given.member->type == Type::texts ? "Separate several by commas." : "Give it once.");
+        }
+        if (given.member->type == Type::any && given.text.starts_with('{') && assigned_value(given).is_string()) {
+            throw Error(ExitCode::usage, given.key() + ": not valid JSON",
+                        "Correct it. For text that begins with a brace, write a JSON string, in double quotes.");
+        }
+    }
+}
+
+void require_identifying(Selector const& selector)
+{
+    for (auto const& given : selector.assignments) {
+        if (!given.member->identifies) {
+            auto const object = fmt::format("{} {}", selector.kind.word, base::shell_word(selector.name.value_or("")));
+            throw Error(ExitCode::usage, fmt::format("{}: does not identify the {}", given.key(), selector.kind.word),
+                        fmt::format("To delete all of it: rmqha setup delete {0}\n"
+                                    "To change the field: rmqha setup set {0} {1}=VALUE",
+                                    object, given.key()));
+        }
+    }
+}
 
 std::vector<std::string> shown_keys(Kind kind)
 {
@@ -238,10 +279,6 @@ std::vector<std::string> doubts_about(Selector const& selector, Object const& ob
         if (secrecy_in(given) == base::Secrecy::certain) {
             doubts.push_back(fmt::format(
                 "{0}: other users of this machine can see it on the command line; give {0}=@FILE", given.key()));
-        } else if (given.member->type == Type::any && given.text.starts_with('{') &&
-                   assigned_value(given).is_string()) {
-            doubts.push_back(given.key() +
-                             " is not valid JSON, so it is set as text, and secrets in it are not hidden");
         } else if (given.key() == "password_hash" && given.text.empty() && existing != nullptr &&
                    !text_of(*existing, "password_hash").empty()) {
             doubts.emplace_back("password_hash is empty: the user can no longer log in with a password");

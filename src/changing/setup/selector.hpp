@@ -18,6 +18,12 @@ struct Selector {
     std::vector<Assignment> assignments{};
 };
 
+/// Throws Error(usage) for KEY=VALUE in place of the name, for a key with two values, and for a value that is nearly
+/// JSON.
+void check_selector(Selector const& selector);
+/// For a deletion. Throws Error(usage) for a field that does not identify the object: it may be what is meant to go.
+void require_identifying(Selector const& selector);
+
 /// The object as an entry of a set-up file, without passwords.
 nlohmann::ordered_json shown_entry(Object const& object);
 /// The keys that it can have, in its order.

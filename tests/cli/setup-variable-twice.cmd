@@ -1,0 +1,3 @@
+64
+setup apply a.toml --set size=1 --set size=2 --node 127.0.0.1:1,management=1
+file a.toml exchanges = ["e${size}"]
