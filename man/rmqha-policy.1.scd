@@ -94,7 +94,8 @@ rmqha also asks if dead letters would no longer reach a queue while messages wai
 a message TTL or no consumers, or in a delay queue before it. And any change to the policy of a federated exchange
 restarts its links: see *restart* in *rmqha-setup*(1).
 
-*set* also warns of POLICY-OVERFLOW and POLICY-AT-LEAST-ONCE: see *lint*.
+*set* and *apply* refuse a policy for quorum queues that has POLICY-OVERFLOW or POLICY-AT-LEAST-ONCE (see *lint*), unless
+you add *--accept overflow* or *--accept dead-letter-strategy*.
 
 _KEY=VALUE_
 	Keys of the definition: _max-length=1000_, _overflow=reject-publish_.

@@ -78,14 +78,14 @@ queue through the management API.
 	@help. Not for streams.
 
 *--dead-letter-exchange* _NAME_
-	@help.
+	@help. It must exist, unless you add *--accept dead-letters*.
 
 *--dead-letter-routing-key* _KEY_
 	@help.
 
 *--dead-letter-strategy* _at-most-once|at-least-once_
 	@help. It also needs
-	*--overflow* reject-publish and *--dead-letter-exchange*, or a policy that sets them.
+	*--overflow* reject-publish and *--dead-letter-exchange*, or a policy that sets them; else a new queue is refused.
 
 *--single-active-consumer*
 	@help.
@@ -108,6 +108,12 @@ queue through the management API.
 *--if-compatible*
 	@help. The differences are shown; without this option they are an error. The comparison needs the management API
 	and a user with the tag management. Without those, an existing queue with different arguments is never accepted.
+
+*--allow-unknown*
+	@help.
+
+*--accept* _KEY_
+	@help. The refusal shows the key.
 
 ## list
 

@@ -91,6 +91,9 @@ secret, write _KEY=@FILE_, or _KEY=@-_ for standard input.
 
 A binding has no fields besides those that identify it, so *set* adds one, and leaves the others as they are.
 
+*--allow-unknown*
+	@help.
+
 ## delete
 
 Deletes one object, after showing who is affected and asking. If several have that name, as bindings of one exchange
@@ -123,7 +126,11 @@ be a few seconds old. This applies to streams, and to quorum queues that are in 
 The plan then shows how messages would be treated differently: where they no longer arrive, and where they expire, are
 dropped, refused or dead-lettered. This covers the end state and the states in between. An existing object may have an
 argument, a policy key or an exchange type that rmqha does not know. If the change affects such an object, the plan
-reports it, with a key for *--accept*. New objects never need *--accept*.
+reports it, with a key for *--accept*.
+
+A new setting that loses messages or has no effect needs *--accept* too: a dead-letter or alternate exchange that will not
+exist, and POLICY-OVERFLOW, POLICY-AT-LEAST-ONCE or POLICY-DELIVERY-LIMIT (see *lint* in *rmqha-policy*(1)). Backups and
+definitions exported by RabbitMQ are exempt.
 
 Some things are not possible: the type or the arguments of a queue cannot be changed, and shovels need a plugin.
 The plan lists these with a remedy, and still covers everything else.
@@ -407,8 +414,8 @@ _password_ in plain text, but no _password_command_. A new queue without a type 
 definitions, or classic if they have none. rmqha warns if another type may have been intended.
 
 *Values.* The arguments of queues and the keys of policies are read and checked as on the command line: _"1h"_, _"10MB"_,
-_"5"_ and _5.0_ become whole numbers where the key takes one. Before it creates or changes an object, rmqha warns of an
-argument or tag that looks misspelt. Files may be UTF-16, and may have no-break spaces between their values. A file whose
+_"5"_ and _5.0_ become whole numbers where the key takes one. A new argument or tag that looks misspelt is refused,
+unless you add *--allow-unknown*. Files may be UTF-16, and may have no-break spaces between their values. A file whose
 name ends in neither .toml nor .json is recognised by its beginning.
 
 *Limits.* A file has at most 64 MiB and 1,000 levels of nesting, and a TOML key at most 32 parts.

@@ -414,11 +414,11 @@ override a refusal. These options do:
 :[ *Commands*
 :< *What it allows*
 |  *--accept* _KEY_
-:  queue delete, purge, move, copy, retry, inspect, dump, load, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup set, delete, plan, apply, restore; site plan, setup, status, switch, rejoin; cluster upgrade-check, rolling-upgrade; failover drill; bench stress
+:  queue declare, delete, purge, move, copy, retry, inspect, dump, load, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup set, delete, plan, apply, restore; site plan, setup, status, switch, rejoin; cluster upgrade-check, rolling-upgrade; failover drill; bench stress
 :  Override one safety check. The refusal shows its key.
 |  *--allow-unknown*
-:  policy set, plan, apply; setup plan, apply, diff
-:  Use policy keys that rmqha does not know.
+:  policy set, plan, apply; setup set, plan, apply, diff; queue declare
+:  Use policy keys that rmqha does not know, and arguments or tags that look misspelt.
 |  *--replace*
 :  setup set, plan, apply
 :  Delete and redeclare queues and exchanges that cannot be changed. Their messages are lost.

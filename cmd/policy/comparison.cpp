@@ -9,6 +9,7 @@
 #include "policy/changing.hpp"
 #include "policy/export.hpp"
 #include "policy/rights.hpp"
+#include "topology/pitfalls.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -148,6 +149,10 @@ PolicyComparison compare_policies(Context& context, session::Management& api, Po
         made.plan =
             policy::plan_of(made.actual, std::move(changes), queues, rules, policy::checkpoint_of(context, api));
         made.consequences = consequences_of(context, api, made.plan.changes, options.consent);
+        auto const pitfalls = topology::policy_pitfalls(made.plan.changes);
+        made.consequences.differences.append_range(pitfalls);
+        made.consequences.obstacles.append_range(
+            topology::unaccepted(pitfalls, topology::Impact::loss, context.accepted()));
     }
     for (auto const& vhost : made.desired.missing_vhosts) {
         bool const is_listed = api.get(management::path::k_whoami, management::read_whoami, "login").may_monitor();

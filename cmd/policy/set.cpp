@@ -10,8 +10,8 @@
 #include "config/configuration.hpp"
 #include "output/json.hpp"
 #include "policy/pattern.hpp"
-#include "policy/pitfalls.hpp"
 #include "session/tags.hpp"
+#include "topology/pitfalls.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -115,6 +115,7 @@ void check_pattern(SetOptions const& options)
 Policy wanted_policy(Context& context, SetOptions const& options, Policy wanted)
 {
     auto const keys = given_keys(options);
+    auto const before = wanted;
     wanted.pattern = options.pattern.value_or(wanted.pattern);
     wanted.apply_to = options.apply_to.empty() ? wanted.apply_to : options.apply_to;
     wanted.priority = options.priority ? static_cast<double>(*options.priority) : wanted.priority;
@@ -146,9 +147,9 @@ Policy wanted_policy(Context& context, SetOptions const& options, Policy wanted)
     if (!options.consent.allow_unknown && options.pattern) { // else the broker may read more patterns than we do
         policy::Pattern const readable(wanted.pattern);
     }
-    for (auto const& pitfall : policy::pitfalls_of(wanted)) {
-        context.console.warn(pitfall.text);
-    }
+    topology::refuse_pitfalls(
+        topology::policy_pitfalls({{.kind = ChangeKind::change, .before = before, .after = wanted}}),
+        context.accepted());
     return wanted;
 }
 

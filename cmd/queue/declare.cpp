@@ -1,4 +1,5 @@
 #include "cmd/cli/change.hpp"
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/arguments.hpp"
 #include "cmd/queue/commands.hpp"
@@ -8,10 +9,12 @@
 #include "output/json.hpp"
 #include "output/table.hpp"
 #include "policy/key.hpp"
-#include "policy/pitfalls.hpp"
+#include "policy/requests.hpp"
 #include "queues/arguments.hpp"
 #include "session/connection.hpp"
 #include "session/management.hpp"
+#include "setup/arguments.hpp"
+#include "topology/pitfalls.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -33,6 +36,7 @@ struct DeclareOptions {
     QueueArguments arguments;
     bool transient = false;
     bool if_compatible = false;
+    bool allow_unknown = false;
 };
 
 amqp::QueueSpec spec_of(DeclareOptions const& options)
@@ -49,6 +53,7 @@ amqp::QueueSpec spec_of(DeclareOptions const& options)
 management::PolicyQueue asked_queue(DeclareOptions const& options, amqp::Table const& arguments)
 {
     management::PolicyQueue queue;
+    queue.name = options.name;
     queue.type = options.arguments.type;
     for (auto const& field : arguments) {
         std::visit(
@@ -215,47 +220,57 @@ void foresee(Context& context, DeclareOptions const& options, amqp::QueueSpec co
                               : fmt::format("would declare {} {}", noun_of(options.arguments.type), what));
 }
 
-/// Arguments that this broker accepts, and that lose messages there.
-void warn_of_losses(Context& context, management::PolicyQueue const& queue, std::string const& version)
+/// The policies that may supply what at-least-once dead-lettering lacks; none if it lacks nothing, or they cannot be
+/// read.
+std::vector<policy::Policy> supplying_policies(Context& context, management::PolicyQueue const& queue)
 {
-    for (auto const& pitfall : policy::pitfalls_of(queue, {}, policy::rules_of(version))) {
-        if (pitfall.key != "dead-letter-strategy") { // has a warning of its own: a policy may add what it lacks
-            context.console.warn(pitfall.text);
-        }
+    if (!policy::lacks_for_at_least_once(queue.arguments, "x-")) {
+        return {};
+    }
+    try {
+        session::Management api(context, policy::k_policy_time);
+        return policy::get_policies(api, queue.vhost);
+    } catch (base::Error const& error) {
+        context.console.note(fmt::format("the policies are not known: {}", error.what()));
+        return {};
     }
 }
 
 /// The broker accepts any name, and drops the dead letters while there is no such exchange.
-void warn_of_missing_exchange(Context& context, amqp::Channel& channel, DeclareOptions const& options,
-                              base::TimePoint deadline)
+bool lacks_exchange(amqp::Channel& channel, std::string const& name, base::TimePoint deadline)
 {
-    auto const name = options.arguments.dead_letter_exchange.value_or("");
     try {
         if (!name.empty()) {
             channel.declare_exchange({.name = name, .passive = true}, deadline);
         }
+        return false;
     } catch (amqp::Failure const& failure) {
-        if (failure.cause() == amqp::Cause::no_exchange) {
-            context.console.warn(fmt::format(
-                "--dead-letter-exchange: there is no exchange \"{}\" yet, so dead letters are dropped", name));
-        }
         channel.reopen(deadline);
+        return failure.cause() == amqp::Cause::no_exchange;
     }
 }
 
 base::ExitCode declare(Context& context, DeclareOptions const& options)
 {
     auto const spec = spec_of(options);
-    auto const asked = asked_queue(options, spec.arguments);
-    if (policy::lacks_for_at_least_once(asked.arguments, "x-")) {
-        context.console.warn("--dead-letter-strategy at-least-once: has no effect without --overflow reject-publish "
-                             "and --dead-letter-exchange, unless a policy sets them");
+    for (auto const& argument : options.allow_unknown ? amqp::Table() : spec.arguments) {
+        setup::refuse_misspelt("argument", argument.name, setup::known_arguments());
     }
+    auto asked = asked_queue(options, spec.arguments);
+    asked.vhost = context.settings().vhost;
+    auto const policies = supplying_policies(context, asked);
     auto const deadline = deadline_after_login(context, k_declare_time);
     auto connector = make_connector(context, "queue declare");
     auto attempt = connector.connect(deadline);
-    warn_of_losses(context, asked, attempt.server ? attempt.server->version : std::string());
-    warn_of_missing_exchange(context, *attempt.channel, options, deadline);
+    auto pitfalls = topology::argument_pitfalls(
+        asked, {policies, policy::rules_of(attempt.server ? attempt.server->version : std::string())});
+    if (auto const exchange = options.arguments.dead_letter_exchange.value_or("");
+        lacks_exchange(*attempt.channel, exchange, deadline)) {
+        pitfalls.push_back(topology::missing_exchange({topology::Kind::queue, spec.name}, exchange, asked.vhost));
+    }
+    if (!pitfalls.empty() && is_missing(*attempt.channel, spec.name, deadline)) { // else nothing is declared
+        topology::refuse_pitfalls(pitfalls, context.accepted());
+    }
     if (context.dry_run()) {
         foresee(context, options, spec, exists(*attempt.channel, spec.name, deadline));
         attempt.channel->close(deadline);
@@ -294,6 +309,9 @@ void add_queue_declare(Command queue)
                  "declare a classic queue that does not survive a restart of its node");
     sub.add_flag("--if-compatible", options->if_compatible,
                  "accept an existing queue of the same kind with other arguments");
+    sub.add_flag("--allow-unknown", options->allow_unknown, "accept an --argument that looks misspelt");
+    add_accept(sub, {"dead-letters", "dead-letter-strategy", "delivery-limit", "overflow"},
+               "declare it although this setting loses messages or has no effect; repeat for more");
     sub.set_examples(
         {{"rmqha queue declare jobs", "declare a quorum queue"},
          {"rmqha queue declare jobs --max-length 100000 --overflow reject-publish", "refuse messages above a limit"},

@@ -16,6 +16,7 @@
 #include "output/text.hpp"
 #include "session/management.hpp"
 #include "session/tags.hpp"
+#include "setup/mistakes.hpp"
 #include "setup/selector.hpp"
 #include "setup/tenant.hpp"
 
@@ -35,6 +36,7 @@ struct ObjectOptions {
     setup::PlanOptions planning;
     bool if_exists = false;
     bool all_vhosts = false;
+    bool allow_unknown = false;
 
     setup::Selector selector(Context& context) const
     {
@@ -77,7 +79,8 @@ void require_within_scope(Context& context, ObjectOptions const& options, setup:
     }
 }
 
-ExitStatus apply_objects(Context& context, session::Management& api, SetupRun run, setup::Setup const& objects)
+ExitStatus apply_objects(Context& context, session::Management& api, SetupRun run, setup::Setup const& objects,
+                         ObjectOptions const& options)
 {
     api.allow(context, setup::k_setup_time);
     auto desired = setup::desired_of(context, objects, run.actual, setup::Listing::partial);
@@ -85,6 +88,7 @@ ExitStatus apply_objects(Context& context, session::Management& api, SetupRun ru
         return base::ExitCode::no;
     }
     run.compared = setup::compare_with_cluster(context, api, std::move(desired), run.actual, run.options);
+    setup::check_for_mistakes(run.compared, run.actual, {.allow_unknown = options.allow_unknown});
     return apply_run(context, api, std::move(run));
 }
 
@@ -152,7 +156,7 @@ ExitStatus set_object(Context& context, ObjectOptions const& options)
                                    exists({.kind = setup::Kind::user, .names = {run.options.user}})) {
         objects.objects.push_back(setup::creator_permission(id.vhost, run.options.user));
     }
-    return apply_objects(context, api, std::move(run), objects);
+    return apply_objects(context, api, std::move(run), objects, options);
 }
 
 /// Those that are named, or else all.
@@ -180,7 +184,7 @@ ExitStatus delete_limits(Context& context, ObjectOptions options)
         selector.assignments = setup::parse_assignments(selector.kind, {"limits={}"});
     }
     setup::Setup const objects{.objects = {setup::assigned(selector, run.actual.setup)}};
-    return apply_objects(context, api, std::move(run), objects);
+    return apply_objects(context, api, std::move(run), objects, options);
 }
 
 ExitStatus delete_object(Context& context, ObjectOptions const& options)
@@ -197,7 +201,7 @@ ExitStatus delete_object(Context& context, ObjectOptions const& options)
                          selector.kind.kind == setup::Kind::vhost ? std::nullopt : setup::scope_of(selector));
     require_rights(selector, run.actual);
     run.options.removed = setup::select_one(selector, run.actual.setup).id;
-    return apply_objects(context, api, std::move(run), {});
+    return apply_objects(context, api, std::move(run), {}, options);
 }
 
 base::ExitCode answer_links(Context& context, std::vector<flow::Link> const& links)
@@ -286,6 +290,7 @@ void add_setup_change(Command setup)
         .add_flag("--replace", to_set->planning.replace,
                   "delete a queue or exchange that cannot be changed, and declare it again")
         .consent();
+    setting.add_flag("--allow-unknown", to_set->allow_unknown, "accept an argument or tag that looks misspelt");
     setting.set_examples(
         {{"rmqha setup set user shop password_file=shop.password", "add a user, or change its password"},
          {"rmqha setup set permission shop configure='.*' write='.*' read='.*'", "in the vhost of --vhost"},

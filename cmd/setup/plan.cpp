@@ -5,6 +5,7 @@
 #include "cmd/setup/source.hpp"
 
 #include "base/shell.hpp"
+#include "setup/mistakes.hpp"
 #include "setup/relocation.hpp"
 #include "setup/selector.hpp"
 
@@ -54,7 +55,7 @@ void warn_of_doubts(Context& context, SetupRun const& run)
 {
     for (auto const& change : run.compared.plan.changes) {
         if (change.action != setup::Action::remove) {
-            for (auto const& doubt : setup::doubts_about(change.after, run.actual.setup, run.compared.desired)) {
+            for (auto const& doubt : setup::doubts_about(change.after, run.actual.setup)) {
                 context.console.warn(fmt::format("{}: {}", title_of(change.after.id), doubt));
             }
         }
@@ -104,6 +105,9 @@ SetupRun prepare(Context& context, session::Management& api, setup::Setup const&
     }
     add_creator_permissions(desired, run);
     run.compared = setup::compare_with_cluster(context, api, std::move(desired), run.actual, run.options);
+    if (files.version.empty()) { // exported definitions and backups are brought back as they were
+        setup::check_for_mistakes(run.compared, run.actual, {.allow_unknown = request.source.allow_unknown});
+    }
     warn_of_doubts(context, run);
     for (auto const& change : run.compared.plan.changes) {
         if (auto const& id = subject(change); !request.vhosts.has(id.vhost) && request.vhosts.is_given_vhost) {

@@ -149,7 +149,7 @@ void add_variable_options(Command command, SetupSource& source)
     command.add_text("--set", source.set, "NAME=VALUE", "value for ${NAME} in the files; repeat for more");
     command.add_text("--set-file", source.set_file, "NAME=FILE", "the same from a file, for secrets; repeat for more");
     command.add_flag("--allow-unknown", source.allow_unknown,
-                     "accept policy keys that rmqha does not know, such as those of plugins");
+                     "accept policy keys that rmqha does not know, and arguments and tags that look misspelt");
 }
 
 bool is_vhost_given(Context& context)

@@ -1,6 +1,7 @@
 #include "setup/arguments.hpp"
 
 #include "base/error.hpp"
+#include "base/spelling.hpp"
 #include "policy/key.hpp"
 
 #include <fmt/format.h>
@@ -40,11 +41,20 @@ nlohmann::json queue_argument(std::string const& name, nlohmann::json const& val
 std::vector<std::string> known_arguments()
 {
     std::vector<std::string> names(k_counted_arguments.begin(), k_counted_arguments.end());
-    names.emplace_back(k_single_active);
+    names.insert(names.end(), {k_single_active, "x-queue-type"});
     for (auto const& key : policy::keys()) {
         names.push_back(fmt::format("x-{}", key.name));
     }
     return names;
+}
+
+void refuse_misspelt(std::string const& subject, std::string const& word, std::vector<std::string> const& known)
+{
+    auto const meant = std::ranges::contains(known, "x-" + word) ? "x-" + word : base::nearest_word(word, known);
+    if (meant && !std::ranges::contains(known, word)) {
+        throw base::Error(base::ExitCode::usage, fmt::format(R"({} "{}" means nothing to RabbitMQ)", subject, word),
+                          fmt::format(R"(Did you mean "{}"? To keep it as it is, add --allow-unknown.)", *meant));
+    }
 }
 
 } // namespace rmqha::setup

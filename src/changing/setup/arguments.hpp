@@ -16,4 +16,7 @@ nlohmann::json queue_argument(std::string const& name, nlohmann::json const& val
 /// The names that mean something to RabbitMQ.
 std::vector<std::string> known_arguments();
 
+/// Throws Error(usage) if `word` looks like a misspelling of a known one, or lacks its "x-". `subject`: "argument".
+void refuse_misspelt(std::string const& subject, std::string const& word, std::vector<std::string> const& known);
+
 } // namespace rmqha::setup

@@ -364,6 +364,7 @@ void add(Setup& setup, Setup other)
     setup.kinds.merge(other.kinds);
     setup.untyped.merge(other.untyped);
     setup.has_policies = setup.has_policies || other.has_policies;
+    setup.version = setup.version.empty() ? other.version : setup.version;
 }
 
 } // namespace rmqha::setup

@@ -4,8 +4,6 @@
 #include "base/json.hpp"
 #include "base/not_found.hpp"
 #include "base/shell.hpp"
-#include "base/spelling.hpp"
-#include "setup/arguments.hpp"
 #include "setup/entry.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
@@ -287,22 +285,14 @@ std::vector<std::string> doubts_about(Selector const& selector, Object const& ob
             doubts.push_back(fmt::format("{} is empty, so it is not set", given.item));
         }
     }
-    std::ranges::move(doubts_about(object, actual, {}), std::back_inserter(doubts));
+    std::ranges::move(doubts_about(object, actual), std::back_inserter(doubts));
     return doubts;
 }
 
-std::vector<std::string> doubts_about(Object const& object, Desired const& actual, Desired const& desired)
+std::vector<std::string> doubts_about(Object const& object, Desired const& actual)
 {
     std::vector<std::string> doubts;
     auto const* const existing = find_anywhere(actual, object.id);
-    auto const compare = [&](char const* what, std::string const& word, std::vector<std::string> const& known) {
-        auto const nearest = std::ranges::count(known, "x-" + word) > 0 ? "x-" + word : base::nearest_word(word, known);
-        if (nearest && std::ranges::count(known, word) == 0) {
-            doubts.push_back(
-                fmt::format(R"({} "{}" means nothing to RabbitMQ; did you mean "{}"?)", what, word, *nearest));
-        }
-    };
-    auto const entry = shown_entry(object);
     if (auto const type = text_of(object, "default_queue_type");
         !type.empty() && existing != nullptr && type != text_of(*existing, "default_queue_type") &&
         std::ranges::any_of(actual.objects, [&](Object const& one) {
@@ -311,26 +301,6 @@ std::vector<std::string> doubts_about(Object const& object, Desired const& actua
         doubts.push_back(fmt::format("the vhost has queues that are not of type {}: a client that declares one again "
                                      "without x-queue-type may be refused",
                                      type));
-    }
-    if (object.id.kind == Kind::user) {
-        for (auto const& tag : entry.value("tags", std::vector<std::string>{})) {
-            compare("tag", tag, {"administrator", "monitoring", "policymaker", "management", "impersonator"});
-        }
-    }
-    if (!entry.contains("arguments") || object.id.kind == Kind::binding) {
-        return doubts;
-    }
-    auto const arguments = known_arguments();
-    for (auto const& [name, value] : entry.at("arguments").items()) {
-        auto const target = value.is_string() ? value.get<std::string>() : "";
-        if (name != "alternate-exchange" && name != "x-dead-letter-exchange") {
-            compare("argument", name, arguments);
-        } else if (!target.empty() && !target.starts_with("amq.") &&
-                   find_object(actual.objects, {Kind::exchange, object.id.vhost, {target}}) == nullptr &&
-                   find_object(desired.objects, {Kind::exchange, object.id.vhost, {target}}) == nullptr) {
-            doubts.push_back(
-                fmt::format(R"({}: there is no exchange "{}" yet, so these messages are dropped)", name, target));
-        }
     }
     return doubts;
 }

@@ -39,10 +39,10 @@ Object const& select_one(Selector const& selector, Desired const& actual);
 /// an empty value without a meaning, and for what is no object of its own.
 Wanted assigned(Selector const& selector, Desired const& actual);
 
-/// Warnings of what the broker accepts, but is probably a typo. Pure.
+/// Warnings of side effects that the user may not expect. Pure.
 std::vector<std::string> doubts_about(Selector const& selector, Object const& object, Desired const& actual);
-/// The same of an object in files, which want `desired`.
-std::vector<std::string> doubts_about(Object const& object, Desired const& actual, Desired const& desired);
+/// The same of an object in files.
+std::vector<std::string> doubts_about(Object const& object, Desired const& actual);
 
 /// Full permissions for a user in a vhost, as the management UI gives them to whoever creates it.
 Wanted creator_permission(std::string const& vhost, std::string const& user);

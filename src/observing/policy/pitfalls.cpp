@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace rmqha::policy {
 namespace {
 
@@ -85,11 +87,20 @@ std::vector<Pitfall> pitfalls_of(Policy const& policy)
     auto const overflow = policy.definition.find("overflow");
     if (overflow != policy.definition.end() && overflow->second == R"("reject-publish-dlx")") {
         found.push_back(overflow_pitfall());
+        found.back().remedy = "Use overflow reject-publish, or apply the policy to classic_queues only.";
     }
     if (lacks_for_at_least_once(policy.definition)) {
         found.push_back(at_least_once_pitfall());
         found.back().text += ", unless the queue's own arguments set them";
     }
+    return found;
+}
+
+std::vector<Pitfall> new_pitfalls(Policy const& before, Policy const& after)
+{
+    auto found = pitfalls_of(after);
+    auto const known = pitfalls_of(before);
+    std::erase_if(found, [&](Pitfall const& one) { return std::ranges::contains(known, one.code, &Pitfall::code); });
     return found;
 }
 

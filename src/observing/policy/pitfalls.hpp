@@ -26,4 +26,7 @@ std::vector<Pitfall> pitfalls_of(PolicyQueue const& queue, PolicyDefinition cons
 /// The same of a policy not yet in force, as far as it alone tells: for queues that it may be applied to.
 std::vector<Pitfall> pitfalls_of(Policy const& policy);
 
+/// Those of `after` that the policy that it replaces does not have.
+std::vector<Pitfall> new_pitfalls(Policy const& before, Policy const& after);
+
 } // namespace rmqha::policy

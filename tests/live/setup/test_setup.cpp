@@ -161,7 +161,7 @@ TEST_CASE("random set-ups are reached from each other", "[live]")
             }
         }
         auto const answer =
-            setups.run({"apply", file, "--prune-cluster", "--replace", "--yes", "--accept", "policy-tie"});
+            setups.run({"apply", file, "--prune-cluster", "--replace", "--yes", "--accept", "policy-tie,dead-letters"});
         INFO("round " << round << "\n" << answer.errors);
         REQUIRE(answer.status == 0);
         CHECK(nlohmann::json::diff(test::comparable(setups.definitions()), test::comparable(wanted)) ==
@@ -179,7 +179,8 @@ TEST_CASE("a backup restores an emptied cluster", "[live]")
     std::mt19937 random(1); // NOLINT(cert-msc32-c,cert-msc51-cpp): the same each time
     auto const& user = setups.cluster.credentials().user;
     auto const file = setups.file("full.json", test::random_setup(random, user, setups.cluster.version()).dump());
-    REQUIRE(setups.run({"apply", file, "--prune-cluster", "--replace", "--yes", "--accept", "policy-tie"}).status == 0);
+    REQUIRE(setups.run({"apply", file, "--prune-cluster", "--replace", "--yes", "--accept", "policy-tie,dead-letters"})
+                .status == 0);
     auto const full = test::comparable(setups.definitions());
     auto const folder = (setups.folder.path() / "backups").string();
     REQUIRE(setups.run({"backup", "--dir", folder}).status == 0);

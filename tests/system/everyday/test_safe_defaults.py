@@ -100,3 +100,18 @@ def test_the_plan_of_a_migration_checks_the_permissions(cluster, vhost, tmp_path
     assert "orders.rmqha" in vhost.rmqha(line, "--plan", exits=1).flat
     vhost.rmqha(line, "--yes", exits=77)
     assert vhost.queue_types() == {"orders": "classic"}
+
+
+def test_a_setting_without_effect_is_not_declared(vhost):
+    line = "queue declare safe --dead-letter-strategy at-least-once --dead-letter-exchange"
+    assert "--accept dead-letter-strategy" in vhost.rmqha(line, "amq.fanout", exits=1).flat
+    assert "--accept dead-letters" in vhost.rmqha(line, "absent", "--overflow", "reject-publish", exits=1).flat
+    vhost.rmqha("setup set queue typo x-dead-letter-exchnage=amq.fanout", exits=64)
+    vhost.rmqha("setup set queue lost x-dead-letter-exchange=absent", exits=1)
+    file = 'policies = [{ name = "p", pattern = "", definition = { overflow = "reject-publish-dlx" } }]'
+    assert "--accept overflow" in vhost.rmqha("policy apply -", stdin=file, exits=1).flat
+    assert vhost.queue_types() == {}
+    vhost.rmqha("policy set p ^safe overflow=reject-publish")
+    vhost.rmqha(line, "amq.fanout")
+    for consent in (["--accept", "dead-letters"], []):  # the second time, nothing is declared
+        vhost.rmqha("queue declare early --dead-letter-exchange later", *consent)
