@@ -379,7 +379,8 @@ names its vhost overrides one that matches that vhost through a *vhosts* pattern
 
 *3*
 	*apply* made some changes, then one failed or was not answered; or the file names a vhost that does
-	not exist, and the rest was planned or applied.
+	not exist, and the rest was planned or applied. *export* has left out a vhost that the user cannot see, or *lint*
+	could not check where dead letters go.
 
 *64*
 	A key or value that no broker accepts.

@@ -248,7 +248,7 @@ _FILE_
 	@help. It has the exchanges, queues and bindings; dashed arrows for dead letters and alternate exchanges; and bold ones
 	for shovels and federation. A dead end is red: an exchange that is missing or has no bindings, or a queue whose dead
 	letters reach no queue. The _amq.\*_ exchanges are drawn only where they are used. Any user of the management API can
-	draw a vhost, but its shovels need the tag _policymaker_.
+	draw a vhost, but its shovels need the tag _policymaker_; without them, the exit code is 3.
 
 ## diff
 
@@ -432,6 +432,7 @@ name ends in neither .toml nor .json is recognised by its beginning.
 *3*
 	*plan*: something is not possible, or needs *--accept*. *apply*: something was refused, is not possible, or still
 	differs. *plan*, *diff*: no difference was found, but something was not compared, such as a _password\_command_.
+	*list*, *export*, *backup*: a warning names what is missing, or the old backup that could not be deleted.
 
 *64*
 	Wrong usage. *restore*: the cluster is not empty. *diff*: an argument is neither a file nor a context.

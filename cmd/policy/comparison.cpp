@@ -160,7 +160,7 @@ PolicyComparison compare_policies(Context& context, session::Management& api, Po
                                          is_listed ? "" : ", or this user has no permission in it"));
     }
     if (made.desired.vhosts.empty()) {
-        context.console.warn(fmt::format("{}: contains no vhost of this cluster", options.file));
+        context.console.warn_incomplete(fmt::format("{}: contains no vhost of this cluster", options.file));
     }
     return made;
 }

@@ -61,7 +61,7 @@ std::optional<policy::Targets> get_targets(Context& context, session::Management
     auto const targets = topology::read_targets(exchanges, api.get(policy::k_bindings), queues,
                                                 {.version = version, .vhost = {}, .policies = policies});
     if (auto const* const problem = management::problem_of(targets)) {
-        context.console.warn(fmt::format("dead-letter target not checked: {}", problem->reason));
+        context.console.warn_incomplete(fmt::format("dead-letter target not checked: {}", problem->reason));
         return std::nullopt;
     }
     return *management::value_of(targets);

@@ -40,7 +40,8 @@ ExitCode write_out(Context& context, PolicyExportOptions const& options)
         // A file that spoke for them would have --prune delete what was not seen here.
         for (auto const& hidden : policy::hidden_vhosts(api, exported.vhosts, exported.policies)) {
             std::erase(exported.vhosts, hidden);
-            context.console.warn(fmt::format("vhost \"{}\" omitted: this user has no permission there", hidden));
+            context.console.warn_incomplete(
+                fmt::format("vhost \"{}\" omitted: this user has no permission there", hidden));
         }
     }
     auto const format = context.format();

@@ -201,8 +201,9 @@ void foresee(Context& context, DeclareOptions const& options, amqp::QueueSpec co
                       [](Difference const& one) { return !queues::of_kind(one) && !one.what.starts_with("x-"); });
     }
     if (!found) {
-        console.warn("cannot compare the existing queue with the request: this requires the management API and a user "
-                     "with the tag management");
+        console.warn_incomplete(
+            "cannot compare the existing queue with the request: this requires the management API and a user "
+            "with the tag management");
     } else if (!found->empty()) {
         compare(context, options, {.reason = "exists with other arguments", .same_kind = queues::same_kind(*found)},
                 found);

@@ -6,6 +6,7 @@
 #include "base/file.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
+#include "policy/requests.hpp"
 #include "release/features.hpp"
 #include "setup/backups.hpp"
 #include "setup/export.hpp"
@@ -53,7 +54,7 @@ std::vector<std::string> rotate(Context& context, std::filesystem::path const& n
             context.console.detail(fmt::format("deleted {}", path.string()));
         }
         if (failed) {
-            context.console.warn(fmt::format("{}: cannot delete: {}", path.string(), failed.message()));
+            context.console.warn_incomplete(fmt::format("{}: cannot delete: {}", path.string(), failed.message()));
         } else {
             deleted.push_back(path.string());
         }
@@ -69,7 +70,7 @@ ExitCode backup(Context& context, BackupOptions const& options)
     auto const folder = options.folder.empty() ? base::state_home() / "backups" : std::filesystem::path(options.folder);
     session::Management api(context, setup::k_setup_time);
     auto const cluster = api.get(management::path::k_overview, management::read_overview, "overview").cluster_name;
-    auto state = setup::get_exact_setup(context, api);
+    auto state = setup::with_exact_bindings(context, api, setup::get_setup(api, policy::checkpoint_of(context, api)));
     setup::keep_subscriptions(state.setup);
     auto const path = folder / setup::backup_name(cluster, context.clock.wall());
     if (!context.dry_run()) {

@@ -49,7 +49,8 @@ std::string graph_text(Context& context, ExportOptions const& options)
                                                    flow::addresses_of(context.settings().nodes));
     auto const* const problem = management::problem_of(shovels);
     if (problem != nullptr && problem->kind != management::Problem::Kind::not_supported) {
-        context.console.warn("shovels are not drawn, because their list could not be read: " + problem->reason);
+        context.console.warn_incomplete("shovels are not drawn, because their list could not be read: " +
+                                        problem->reason);
     }
     auto const graph =
         setup::graph_of(model, problem == nullptr ? *management::value_of(shovels) : std::vector<setup::DrawnShovel>{});

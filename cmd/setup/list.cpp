@@ -157,9 +157,9 @@ void add_hidden_vhosts(Context& context, session::Management& api, setup::Select
     }
     std::ranges::sort(state.objects, {}, &setup::Object::id);
     if (!hidden.empty()) {
-        context.console.warn(fmt::format("omitted, because this user has no permission there: the {}s of {}",
-                                         selector.kind.kind == setup::Kind::vhost ? "setting" : selector.kind.word,
-                                         fmt::join(hidden, ", ")));
+        context.console.warn_incomplete(fmt::format(
+            "omitted, because this user has no permission there: the {}s of {}",
+            selector.kind.kind == setup::Kind::vhost ? "setting" : selector.kind.word, fmt::join(hidden, ", ")));
     }
 }
 

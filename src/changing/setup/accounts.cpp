@@ -31,7 +31,7 @@ void check_tags(session::Session& session, User const& existing, Account const& 
     if (wanted.tag == "administrator") {
         throw Error(ExitCode::config, problem, "Choose another name with --admin. Nothing was changed.");
     }
-    session.console.warn(problem + "; it stays as it is");
+    session.console.warn_incomplete(problem + "; it stays as it is");
 }
 
 } // namespace

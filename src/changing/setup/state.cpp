@@ -160,6 +160,24 @@ bool add_vhost(session::Management& api, Scope const& scope, json& root)
     return true;
 }
 
+/// Returns a warning for each binding that cannot be made again exactly.
+std::vector<std::string> make_bindings_exact(session::Session& session, session::Management& api, ClusterState& state)
+{
+    std::set<std::string> vhosts;
+    for (auto const& object : state.setup.objects) {
+        if (has_arguments(object.id)) {
+            vhosts.insert(object.id.vhost);
+        }
+    }
+    add_clients(session, api, state, vhosts);
+    std::vector<std::string> problems;
+    for (auto const& id : drop_needless_keys(state.setup)) {
+        problems.push_back(title_of(id) + ": cannot tell the types of the arguments; a binding made from this file may "
+                                          "match other messages");
+    }
+    return problems;
+}
+
 } // namespace
 
 ClusterState get_setup(session::Management& api, std::optional<Scope> const& scope,
@@ -274,23 +292,17 @@ void add_clients(session::Session& session, session::Management& api, ClusterSta
 
 ClusterState get_exact_setup(session::Session& session, session::Management& api)
 {
-    return with_exact_bindings(session, api, get_setup(api, policy::checkpoint_of(session, api)));
+    auto state = get_setup(api, policy::checkpoint_of(session, api));
+    for (auto const& problem : make_bindings_exact(session, api, state)) {
+        session.console.warn(problem);
+    }
+    return state;
 }
 
 ClusterState with_exact_bindings(session::Session& session, session::Management& api, ClusterState state)
 {
-    std::set<std::string> vhosts;
-    for (auto const& object : state.setup.objects) {
-        if (has_arguments(object.id)) {
-            vhosts.insert(object.id.vhost);
-        }
-    }
-    add_clients(session, api, state, vhosts);
-    for (auto const& id : drop_needless_keys(state.setup)) {
-        session.console.warn(
-            fmt::format("{}: cannot tell the types of the arguments; a binding made from this file may "
-                        "match other messages",
-                        title_of(id)));
+    for (auto const& problem : make_bindings_exact(session, api, state)) {
+        session.console.warn_incomplete(problem);
     }
     return state;
 }

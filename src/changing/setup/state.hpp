@@ -54,9 +54,10 @@ Desired cluster_setup(Setup const& definitions);
 void add_clients(session::Session& session, session::Management& api, ClusterState& state,
                  std::set<std::string> const& vhosts);
 
-/// Prepares a state for a file: its bindings can be made again exactly, and a warning names those that cannot.
+/// Prepares a state for a file: its bindings can be made again exactly, and a warning names those that cannot. The
+/// command is then incomplete.
 ClusterState with_exact_bindings(session::Session& session, session::Management& api, ClusterState state);
-/// The same of get_setup().
+/// The same of get_setup(), but it only warns: a plan objects to such a binding if it has to make it.
 ClusterState get_exact_setup(session::Session& session, session::Management& api);
 
 /// Of a state with its abilities. Pure.

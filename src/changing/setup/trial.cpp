@@ -48,7 +48,7 @@ public:
                           "vhosts");
             }
         } catch (std::exception const& error) {
-            m_session.console.warn(
+            m_session.console.warn_incomplete(
                 fmt::format("could not delete the temporary vhost \"{}\": {}", m_name, error.what()));
         }
     }
@@ -109,7 +109,8 @@ std::optional<std::string> refusal_in_own_vhost(session::Session& session, Objec
         return masked_text(*reason, object.secrets);
     }
     if (auto const reason = refusal_to(api, {.method = "DELETE", .path = write.path, .repeatable = true})) {
-        session.console.warn(fmt::format("could not delete the temporary {}: {}", title_of(copy.id), *reason));
+        session.console.warn_incomplete(
+            fmt::format("could not delete the temporary {}: {}", title_of(copy.id), *reason));
     }
     return std::nullopt;
 }

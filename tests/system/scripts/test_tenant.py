@@ -73,7 +73,7 @@ def test_an_export_prunes_nothing_that_was_hidden(cluster, vhost, neighbour, tmp
         rmqha("setup plan --prune", tmp_path / file)
     assert "not compared" in tenant("setup diff", cluster.context, f"{vhost.name}-{tag}", exits=3).out
     tenant("setup diff", f"{vhost.name}-{tag}", f"{vhost.name}-{tag}")
-    assert "orders" in tenant("setup export --graph dot").out
+    assert "orders" in tenant("setup export --graph dot", exits=0 if tag == "policymaker" else 3).out
     assert tenant("setup list bindings --columns routing_key --no-headers").out == "order.*\n"
 
 
