@@ -92,6 +92,9 @@ std::optional<Problem> problem_in(http::Result const& result, int also_fine)
     if (response.status == 404) {
         return problem_of_404(text_of(body, "error"), reason);
     }
+    if (reason.contains("{badrpc,nodedown}")) { // in an Erlang stack
+        return Problem{Problem::Kind::failed, "its node is down"};
+    }
     return Problem{Problem::Kind::failed, reason.empty() ? fmt::format("HTTP status {}", response.status) : reason,
                    response.status == 500 && reason.empty() ? Problem::Cause::crash : cause_in(reason)};
 }

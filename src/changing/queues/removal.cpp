@@ -166,12 +166,15 @@ RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Remo
         return {.doomed = doomed, .problem = {}};
     }
     using Kind = management::Problem::Kind;
+    auto const code = doomed.is_down ? base::ExitCode::unavailable : base::ExitCode::data;
     if (problem->kind == Kind::not_supported) { // 404
         auto hidden = why_not_found_now(api, queue);
         if (hidden.empty() && topology::get_queue(api, queue.vhost, queue.name)) {
             hidden = "the broker did not find it, although it still exists";
         }
-        return {.doomed = doomed, .problem = hidden.empty() && removal.purge ? "it no longer exists" : hidden};
+        return {.doomed = doomed,
+                .problem = hidden.empty() && removal.purge ? "it no longer exists" : hidden,
+                .code = code};
     }
     auto const* const fault = std::get_if<http::Fault>(&written);
     if (fault != nullptr && management::may_be_done(*fault)) {
@@ -185,7 +188,7 @@ RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Remo
     }
     return {.doomed = doomed,
             .problem = problem->reason,
-            .code = problem->kind == Kind::permission ? base::ExitCode::denied : base::ExitCode::data,
+            .code = problem->kind == Kind::permission ? base::ExitCode::denied : code,
             .is_unmet = problem->cause == management::Problem::Cause::in_use ||
                         problem->cause == management::Problem::Cause::not_empty};
 }

@@ -61,6 +61,9 @@ std::string refusal_in_words(http::Response const& response)
     if (words.contains("credential_validation_failed") || words.contains("credential valid")) {
         return "the password does not meet the broker's rules (credential_validator in rabbitmq.conf)";
     }
+    if (words.contains("{badrpc,nodedown}")) { // in an Erlang stack
+        return "its node is down";
+    }
     return words.empty() ? fmt::format("HTTP status {}", response.status) : policy::refusal_in_words(words);
 }
 
