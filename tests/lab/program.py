@@ -90,7 +90,13 @@ class Program:
         return type(self)(*self.command, *words, **self.options | options)
 
     def argv(self, line, *words):
-        return [str(word) for word in (*self.command, *shlex.split(line), *words)]
+        """A --context or --vhost takes the place of an earlier one, since rmqha refuses two."""
+        argv = [str(word) for word in (*self.command, *shlex.split(line), *words)]
+        for option in ("--context", "--vhost"):
+            places = [at for at, word in enumerate(argv[:(argv + ["--"]).index("--")]) if word.split("=")[0] == option]
+            for at in reversed([at for at in places[:-1] if at < len(self.command)]):
+                del argv[at:at + (1 if "=" in argv[at] else 2)]
+        return argv
 
     def __call__(self, line, *words, **options):
         print("$ rmqha", line, *words, flush=True)
@@ -107,6 +113,11 @@ class Program:
     def start(self, line, *words, **options):
         print("$ rmqha", line, *words, "&", flush=True)
         return Process(self.argv(line, *words), **self.options | options)
+
+
+def accept_options(refusal):
+    """The words that a refusal says would override it."""
+    return [word for keys in re.findall(r"--accept\s+([a-z][\w,-]*(?:\.0)?)", refusal) for word in ("--accept", keys)]
 
 
 def commands_of(rmqha, path=()):

@@ -14,8 +14,8 @@ FAULTS = ("kill", "kill", "pause", "stop-app", "restart", "partition", "close-co
 @dataclass
 class Run:
     line: str
-    consent: str = None  # lets it lose messages; "--accept" stands for the keys that it has named. None: it does not ask
-    without_consent: str = ""  # for what it asks in any case
+    is_for_breaking: bool = False  # a node of a local cluster, so it may lose what it has warned of
+    may_accept: bool = True
     exits: tuple = (0,)
     restores: bool = True  # it leaves no queue weaker than it found it
     summarises: bool = True  # its answer names what was lost
@@ -28,67 +28,67 @@ def drill(scene):
     fault = scene.random.choice(FAULTS)
     rounds = 1 if fault == "partition" else scene.random.choice((1, 2, 3))
     on = scene.random.choice(("leader", "follower", "random", scene.node))
-    return Run(f"failover drill --fault {fault} --on {on} --rounds {rounds} --rate 20 --hold 1s", "--accept",
+    return Run(f"failover drill --fault {fault} --on {on} --rounds {rounds} --rate 20 --hold 1s",
                is_safe=fault != "partition")
 
 
 def stress(scene):
     fault = scene.random.choice(("kill", "stop-app", "close-connections", "drain"))
-    return Run(f"bench stress --fault {fault} --fault-every 2s --fault-hold 1s --duration 25s --rate 20", "--accept",
-               exits=(0, 3))
+    return Run(f"bench stress --fault {fault} --fault-every 2s --fault-hold 1s --duration 25s --rate 20", exits=(0, 3))
 
 
 def bench(subcommand):
     def make(scene):
         queue = scene.random.choice([kind for kind in ("persistent", "transient", "held") if kind in scene.kinds])
         more = "--queue-types classic --rounds 1" if subcommand == "compare" else ""
-        return Run(f"bench {subcommand} --queue {queue} --count 50 {more}", "", is_safe=False)  # never agreed to
+        return Run(f"bench {subcommand} --queue {queue} --count 50 {more}", may_accept=False, is_safe=False)
     return make
 
 
 def rolling_restart(scene):
-    return Run("cluster rolling-restart --anew" + scene.random.choice(("", f" --only {scene.node}")), "--yes", "--dry-run")
+    return Run("cluster rolling-restart --anew" + scene.random.choice(("", f" --only {scene.node}")))
 
 
 def rolling_upgrade(scene):
     """The hook installs nothing, so it ends after the first node."""
     history = Path(os.environ["XDG_STATE_HOME"], "rmqha/failover/events.ndjson")
-    return Run(f"cluster rolling-upgrade --only {scene.node} --to {scene.series}.99 --hook true", "--yes", "--dry-run",
-               exits=(1,), finish=lambda: history.unlink(missing_ok=True))
+    return Run(f"cluster rolling-upgrade --only {scene.node} --to {scene.series}.99 --hook true", exits=(1,),
+               finish=lambda: history.unlink(missing_ok=True))
 
 
 def drain(scene):
-    return Run(f"cluster drain {scene.node}", "--yes", restores=False, then=[f"cluster revive {scene.node}"])
+    return Run(f"cluster drain {scene.node}", restores=False, then=[f"cluster revive {scene.node}"])
 
 
 def forget(scene):
     other = scene.cluster.nodes[scene.number % 3]["name"]
-    return Run(f"cluster forget {scene.node}", "--yes", "--dry-run", summarises=False, is_safe=False, restores=False,
+    return Run(f"cluster forget {scene.node}", summarises=False, is_safe=False, restores=False,
                then=[f"cluster join {scene.node} --to {other} --yes"])
 
 
 def rebalance(_scene):
-    return Run("queue rebalance --yes", exits=(0, 3))
+    return Run("queue rebalance --all-vhosts", exits=(0, 3))
 
 
 def close(scene):
     holder = scene.random.choice([holder for _, holder in sorted(scene.bystanders.holders.items())])
-    return Run(f"client close {holder.address} --yes", "--force")
+    return Run(f"client close {holder.address}")
 
 
 def delete_user(scene):
-    return Run(f"setup delete user {scene.bystanders.user}", "--yes", "--dry-run", summarises=False)
+    return Run(f"setup delete user {scene.bystanders.user} --all-vhosts", summarises=False)
 
 
 def local(verb):
     def make(scene):
         then = {"pause": [f"cluster resume {scene.number}"], "restart": []}.get(verb, [f"cluster restart {scene.number}"])
-        return Run(f"cluster {verb} {scene.number}", restores=False, summarises=False, then=then)
+        return Run(f"cluster {verb} {scene.number}", is_for_breaking=True, restores=False, summarises=False, then=then)
     return make
 
 
 def recover(scene):
-    return Run(f"cluster kill {scene.number}", restores=False, summarises=False, then=[f"failover recover {scene.node}"])
+    return Run(f"cluster kill {scene.number}", is_for_breaking=True, restores=False, summarises=False,
+               then=[f"failover recover {scene.node}"])
 
 
 def controller(scene):
@@ -108,7 +108,7 @@ def controller(scene):
         process.terminate()
         print(process.finish())
 
-    return Run(f"cluster kill {scene.number}", summarises=False, finish=finish)
+    return Run(f"cluster kill {scene.number}", is_for_breaking=True, summarises=False, finish=finish)
 
 
 COMMANDS = {

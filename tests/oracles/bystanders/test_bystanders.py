@@ -1,8 +1,9 @@
-"""No command costs a bystander's messages, unless it has said so beforehand and was allowed to.
+"""No command costs a bystander's messages, unless --accept has allowed it.
 
 Each disturbing command runs among bystanders; the seed chooses their nodes, and the command's options.
-A command first runs without consent, and must then lose nothing. If it refuses, it runs again with consent, and
-may lose the messages of the queues that it has warned of. Among robust queues alone it must not refuse.
+A command first runs with --yes alone, and must then lose nothing, whatever it warns of. If it refuses, it runs again with
+the keys that it names, and may lose the messages of the queues that it has warned of. Among robust queues alone it must
+not refuse.
 """
 import random
 import re
@@ -13,7 +14,7 @@ import pytest
 
 from lab.bystanders import FRAGILE, MIRRORED, ROBUST, Bystanders
 from lab.cluster import Cluster
-from lab.program import ANY
+from lab.program import ANY, accept_options
 from lab.wait import wait_until
 from lab.witness import Vhost
 from oracles.bystanders.commands import COMMANDS
@@ -57,20 +58,18 @@ def places_for(command, chance, number):
 
 def run_command(scene, run):
     """Returns the answer of the run that counts, and the queues that it may have cost."""
-    said = scene.rmqha(f"{run.line} {run.without_consent}", exits=ANY)
-    warned = scene.warned_of(said)
-    if run.consent is None:
-        return said, warned
-    if not run.without_consent and said.code not in REFUSED:
-        return said, set()
-    if run.is_safe and not set(scene.kinds) & set(FRAGILE):
-        assert run.without_consent and said.code == 0, "it refuses an ordinary job"
-    keys = re.search(r"add (--accept [a-z,-]+)", said.flat)
-    if not run.consent or (run.consent == "--accept" and not keys):
-        return said, set()
-    again = scene.rmqha(f"{run.line} {keys[1] if run.consent == '--accept' else run.consent}", exits=ANY)
-    # A drill may choose another node this time, and says so before the fault.
-    return again, warned | (scene.warned_of(again.err) if run.consent == "--accept" else set())
+    said, accepted = scene.rmqha(f"{run.line} --yes", exits=ANY), []
+    if run.is_for_breaking:
+        return said, scene.warned_of(said)
+    warned = set()
+    # A drill may choose another node each time, and a later step may cost more than the first.
+    while said.code in REFUSED and run.may_accept and set(accept_options(said.flat)) - set(accepted):
+        assert not run.is_safe or set(scene.kinds) & set(FRAGILE), "it refuses an ordinary job"
+        accepted += accept_options(said.flat)
+        warned |= scene.warned_of(said)
+        said = scene.rmqha(f"{run.line} --yes", *accepted, exits=ANY)
+        warned |= scene.warned_of(said.err)
+    return said, warned
 
 
 def try_command(cluster, command, chance):
@@ -94,7 +93,7 @@ def try_command(cluster, command, chance):
         for line in run.then if is_done else ():
             scene.rmqha(line)
         missing = bystanders.missing(allowed)
-        assert set(missing) <= allowed, f"lost without a warning, or without consent: {missing}"
+        assert set(missing) <= allowed, f"lost without a warning, or without --accept: {missing}"
         if run.summarises:
             summary = " ".join(said.out.split())
             assert set(missing) <= set(re.findall(r'queue "([^"]+)" in vhost "[^"]+" (?:may have )?lost', summary))
@@ -104,5 +103,5 @@ def try_command(cluster, command, chance):
 
 
 @pytest.mark.parametrize("command", COMMANDS)
-def test_every_loss_was_announced(cluster, command, seed):
+def test_every_loss_was_accepted(cluster, command, seed):
     try_command(cluster, command, random.Random(f"{command} {seed}"))

@@ -44,8 +44,9 @@ class Generator:
             "exchange": lambda: {"type": pick(("topic", "topic", "headers")), "internal": pick((False, False, True))},
             "parameter": lambda: {"value.uri": "amqp://upstream"} | some("value", "prefetch-count", "max-hops"),
             "global parameter": lambda: {"value.site": pick(self.names)} | some("value", "weight"),
-            "policy": lambda: {"pattern": "^unused", "priority": pick((0, 1, 2)), "definition.max-length": pick((1, 2))}
-            | some("definition", "message-ttl"),
+            "policy": lambda: {"pattern": pick(("^unused", ".", ".")), "priority": pick((0, 1, 2)),
+                               "definition.max-length": pick((1, 2))} | some("definition", "message-ttl")
+            | ({"definition.dead-letter-exchange": "amq.fanout"} if kind == "policy" and pick((True, False)) else {}),
         }.get(kind.removeprefix("operator_"), dict)()
 
     def key(self, kind):

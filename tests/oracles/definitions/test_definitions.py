@@ -3,6 +3,7 @@
 Each seed builds random definitions, and runs fifteen random `setup` and `policy` commands on them, one after the other.
 Before each request that follows a change, the witness reads the users' rights: they are never wider than before or after
 the command. The administrator who runs it is exempt from that, since `apply` lends it permissions in order to delete.
+A command runs with --yes alone, and may then take no dead-letter exchange from a queue; if it refuses, it gets --accept.
 """
 import json
 import random
@@ -11,6 +12,7 @@ import re
 import pytest
 
 from lab.cluster import Cluster
+from lab.program import accept_options
 from lab.proxy import Proxy
 from lab.witness import quoted
 from oracles.definitions import state as witness
@@ -74,12 +76,39 @@ def lifted_by(plan, before):
             and (one["vhost"], one["name"]) == (key[1], key[3]) and f'topic permissions of user "{key[2]}"' in one["text"]}
 
 
+def dead_lettering(state, queue):
+    """Whether the policies that may apply to the queue give it a dead-letter exchange: {True}, {False}, or both in a tie."""
+    policies = [fields for key, fields in state.items()
+                if key[:2] == ("policy", queue[1]) and re.search(fields["pattern"], queue[2])]
+    highest = max((one["priority"] for one in policies), default=0)
+    return {"definition.dead-letter-exchange" in one for one in policies if one["priority"] == highest} or {False}
+
+
+def dropping_dead_letters(before, after):
+    """The queues that have begun to."""
+    return [key for key in before.keys() & after.keys()
+            if key[0] == "queue" and (dead_lettering(before, key), dead_lettering(after, key)) == ({True}, {False})]
+
+
+def accepted_for(command, rmqha):
+    """The command's words, with the keys that its dry runs ask for."""
+    words = command.words
+    while (said := rmqha.using("--dry-run")("", *words, exits=(0, 1, 3))).code:
+        assert set(accept_options(said.flat)) - set(words), "it is refused, and names no key"
+        words = [*words[:2], *accept_options(said.flat), *words[2:]]
+    return words
+
+
 def check(command, before, cluster, rmqha, observer, names):
-    plan = rmqha.using("--dry-run", "--format", "json")("", *command.words)
-    assert witness.read(cluster) == before, "--dry-run has changed something"
+    words = accepted_for(command, rmqha)
+    if words != command.words:
+        rmqha.using("--yes")("", *command.words, exits=1)
+    plan = rmqha.using("--dry-run", "--format", "json")("", *words)
+    assert witness.read(cluster) == before, "--dry-run or a refusal has changed something"
     observer.seen.clear()
-    report = rmqha.using("--yes", "--format", "json")("", *command.words)
+    report = rmqha.using("--yes", "--format", "json")("", *words)
     after = witness.read(cluster)
+    assert "dead-letter-exchange" in words or not dropping_dead_letters(before, after), "a loss without --accept"
     plan, report = (json.loads(one.out) for one in (plan, report))
     assert (plan["changed"], report["changed"]) == (False, after != before)
     lifted = lifted_by(plan, before) - after.keys()

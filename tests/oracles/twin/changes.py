@@ -17,8 +17,8 @@ def nothing(trial):
         time.sleep(trial.random.uniform(0.1, 3))  # as long as a command might take
 
 
-def change(trial, words, wishes=(), kill_after=None):
-    """`wishes`: the differences that the command line itself asks for."""
+def change(trial, words, wishes=(), kill_after=None, purpose=()):
+    """`wishes`: the differences that the command line itself asks for. `purpose`: the keys of those, if rmqha names them."""
     trial.fill()
     with trial.in_use(trial.topology.queues, worker=0.1):
         result = trial.user.change(words, kill_after=kill_after, waits_for_question=not kill_after)
@@ -26,6 +26,7 @@ def change(trial, words, wishes=(), kill_after=None):
             result = trial.user.change(words)
     if result.status != REFUSED or trial.user.has_killed:
         trial.expectation.named.update(wishes)
+        trial.expectation.agreed |= {*purpose, *(key for key, _ in wishes)}
     return result
 
 
@@ -49,12 +50,13 @@ def policy(trial):
                                       [f"expires={HOUR}"],
                                       [f"expires={HOUR}"], ["dead-letter-exchange=nowhere"]))
     operator = len(definition) == 1 and not definition[0].startswith("dead") and trial.chance(0.3)
-    change(trial, trial.here("policy", "set", "new", pattern, *definition, "--priority", "99") + ["--operator"] * operator)
+    change(trial, trial.here("policy", "set", "new", pattern, *definition, "--priority", "99") + ["--operator"] * operator,
+           purpose=[word.split("=")[0] for word in definition if not word.startswith("dead")])
 
 
 def delete(trial):
     trial.kind, queue = "queue delete", _declared_queue(trial)
-    change(trial, trial.here("queue", "delete", queue.name), {("deleted", queue.name)})
+    change(trial, trial.here("queue", "delete", queue.name), {("deleted", queue.name)}, purpose=["route"])
 
 
 def _definitions_file(trial, edit):
@@ -92,7 +94,7 @@ def prune(trial):
 
     with SingleVhost(trial.source) as cluster:
         change(trial, [*cluster, "setup", "apply", _definitions_file(trial, edit), "--prune"],
-               {("deleted", queue)} if what == "queue" else ())
+               {("deleted", queue)} if what == "queue" else (), purpose=["route"])
 
 
 def replace(trial):
@@ -114,7 +116,8 @@ def replace(trial):
     wishes = {("replaced", name)} if kind == "queues" and limit > 0 else ()
     kill_after = (0, trial.random.uniform(0.05, 0.4)) if trial.chance(0.2) else None
     with SingleVhost(trial.source) as cluster:
-        change(trial, [*cluster, "setup", "apply", _definitions_file(trial, edit), "--replace"], wishes, kill_after)
+        change(trial, [*cluster, "setup", "apply", _definitions_file(trial, edit), "--replace"], wishes, kill_after,
+               purpose=["replace", "route"])
 
 
 def restore(trial):

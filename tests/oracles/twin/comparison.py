@@ -15,6 +15,7 @@ class Difference:
     aspect: str
     text: str
     causes: set = field(default_factory=set)  # (key, name of a queue or exchange): naming one of these allows it
+    is_loss: bool = False  # the subject has the message nowhere, which naming does not allow
 
     @property
     def may_pass(self):
@@ -26,8 +27,9 @@ class Difference:
 class Expectation:
     """What the commands that ran were meant to do."""
     named: set = field(default_factory=set)  # like Difference.causes; "deleted" and "replaced" are the user's own wish
+    agreed: set = field(default_factory=set)  # the keys of --accept, and those of what the command is for
     passing: tuple = ()  # keys that can only be about the time of the command, and allow nothing in a probe
-    unasked: bool = False  # a plan does not excuse the loss of messages that were on their way: only a question does
+    unasked: bool = False  # a plan does not excuse the loss of messages that were on their way: only consent does
     duplicates: bool = False
     ordered: bool = True
     emptied: dict = field(default_factory=dict)  # places that no backlog may be left in -> deliveries until then
@@ -42,7 +44,8 @@ class Expectation:
         self.named.add((key.removeprefix("x-"), name))
 
     def allows(self, difference):
-        return any((key.removeprefix("x-"), name) in self.named for key, name in difference.causes)
+        causes = {(key.removeprefix("x-"), name) for key, name in difference.causes} & self.named
+        return any(key in self.agreed or not difference.is_loss for key, _ in causes)
 
 
 def _causes(message, deliveries, expectation):
@@ -116,7 +119,7 @@ def _of_message(message, expected, got, expectation):
         return
     if message.outcomes["control"] == REFUSED:
         if not got:
-            yield Difference("lost", f"{_title(message)} was confirmed, and is nowhere", causes)
+            yield Difference("lost", f"{_title(message)} was confirmed, and is nowhere", causes, is_loss=True)
         return
     if expectation.unasked and not got and message.phase in ("backlog", "rejected"):
         causes = {cause for cause in causes if cause[0] in _DISCARDING}  # newer messages may have pushed it out
@@ -128,7 +131,8 @@ def _of_message(message, expected, got, expectation):
     for queue, ones in wanted.items():
         if len(found[queue]) < len(ones) and (ones[0].deaths[-1][0] if ones[0].deaths else queue) not in absent:
             elsewhere = ", ".join(map(_way, got)) or "nowhere"
-            yield Difference("lost", f"{_title(message)}: control {_way(ones[0])}, subject {elsewhere}", causes)
+            yield Difference("lost", f"{_title(message)}: control {_way(ones[0])}, subject {elsewhere}", causes,
+                             is_loss=not got)
         elif len(found[queue]) > len(ones) and (message.is_probe or not expectation.duplicates):
             yield Difference("duplicated", f'{_title(message)} is {len(found[queue])} times in "{queue}"', causes)
         for one in found[queue]:

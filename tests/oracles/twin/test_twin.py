@@ -2,8 +2,9 @@
 
 Each seed builds a random topology twice, gives both twins the same traffic, and runs a random command on one.
 Afterwards both must deliver the same messages and accept the same declares, unless rmqha refused, or named that very
-difference; comparison.py says what each key allows. They are compared when the delays have run out, and the links have
-passed on their backlog. The moment of a kill, and what is in flight then, varies from run to run.
+difference; comparison.py says what each key allows. A message may be lost only by what the command is for, or after
+--accept: naming it is not enough. They are compared when the delays have run out, and the links have passed
+on their backlog. The moment of a kill, and what is in flight then, varies from run to run.
 """
 import contextlib
 import functools

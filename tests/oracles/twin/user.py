@@ -101,7 +101,8 @@ class User:
             elif not self._overcome(result):
                 return result
             self._preview(words, preview)
-        trial.expectation.unasked = not yes
+        trial.expectation.unasked = not yes and "--accept" not in self.options
+        trial.expectation.agreed |= {word.removeprefix("x-") for word in self.options}
         for key, name in self._named:
             trial.expectation.name(key, trial.subject.logical(name))
         if result.status not in (0, INCOMPLETE, KILLED):
