@@ -33,6 +33,14 @@ def tested_elsewhere(line):
     return Case(line, "elsewhere")
 
 
+# Why a command that changes the cluster cannot keep to a vhost, as it says in a context with only_vhost.
+WITHOUT_VHOST = {
+    "acts on nodes, which all vhosts share": """cluster drain, cluster revive, cluster rolling-restart, cluster rolling-upgrade,
+        cluster forget, cluster join, cluster form, cluster dissolve, cluster tls install, cluster enable-flags,
+        failover recover, failover drill, failover run""",
+    "acts on two whole sites": "site setup, site switch, site rejoin, site remove, site run",
+    "acts on all vhosts at once": "queue rebalance, setup restore, cluster secure"}
+
 FOUR = "--context four"  # has a fourth node, which is down
 
 CASES = [
@@ -125,7 +133,7 @@ CASES = [
     plans("queue retry jobs"),
     plans("queue inspect jobs"),
     plans("queue dump jobs -o jobs.dump"),
-    plans("queue load {data}/dump/jobs.dump spare"),
+    plans("queue load saved.dump spare", needs="dump_a_queue"),
     plans("queue purge jobs --save jobs.dump"),
     plans("queue migrate spare --in-place --accept declare --accept default-exchange --accept x-delivery-limit"),
     plans("queue migrate jobs --to-vhost {vhost}-new --accept x-delivery-limit"),

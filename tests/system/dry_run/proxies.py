@@ -1,6 +1,8 @@
 """Stands between rmqha and a cluster: lets reading through, and stops and notes whatever would change something."""
 import collections
+import json
 import os
+import re
 import struct
 
 from lab.proxy import Proxy
@@ -14,17 +16,20 @@ def http_requests(stream):
     """Yields each request that only reads, and its first line."""
     while line := stream.readline():
         method, path = line.decode().split()[:2]
-        if method not in ("GET", "HEAD") or path.startswith("/api/aliveness-test"):
-            raise Change(f"HTTP {method} {path}")
         request = line
         while line not in (b"\r\n", b""):
             line = stream.readline()
             request += line
+        if (method, path) == ("POST", "/api/definitions"):
+            body = json.loads(stream.read(int(re.search(rb"content-length: (\d+)", request, re.I)[1])))
+            path += " in /%s/" % ",".join(sorted({one.get("vhost", "") for entries in body.values() for one in entries}))
+        if method not in ("GET", "HEAD") or path.startswith("/api/aliveness-test"):
+            raise Change(f"HTTP {method} {path}")
         yield request, path
 
 
 CONNECTION, CHANNEL = 10, 20
-QOS, CONFIRM_SELECT = (60, 10), (85, 10)
+OPEN, QOS, CONFIRM_SELECT = (10, 40), (60, 10), (85, 10)
 NAMES_BEFORE_PASSIVE = {(40, 10): 2, (50, 10): 1}  # exchange.declare, queue.declare
 
 
@@ -42,11 +47,14 @@ def amqp_method_reads(payload):
 def amqp_frames(stream):
     """Yields the protocol header, and each frame that only reads."""
     yield stream.read(8), "AMQP"
+    vhost = None
     while len(head := stream.read(7)) == 7:
         kind, _, size = struct.unpack(">BHI", head)
         rest = stream.read(size + 1)
+        if kind == 1 and len(rest) > size and struct.unpack_from(">HH", rest) == OPEN:
+            vhost = rest[5:5 + rest[4]].decode()
         if kind == 1 and len(rest) > size and not amqp_method_reads(rest):
-            raise Change("AMQP method %d.%d" % struct.unpack_from(">HH", rest))
+            raise Change("AMQP method %d.%d in /%s/" % (*struct.unpack_from(">HH", rest), vhost))
         yield head + rest, None
 
 

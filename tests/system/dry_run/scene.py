@@ -72,6 +72,7 @@ class Scene:
         files = {
             ".config/rmqha/config.toml": contexts,
             "read-only.toml": contexts.replace(login, login + "read_only = true\n"),
+            "fenced.toml": contexts.replace(login, login + f'only_vhost = ["{self.vhost}-new"]\n'),
             "tenant.toml": re.sub(r"mq\d", "provider", contexts.replace('user = "rmqha"', 'user = "tenant"')),
             "cluster.toml": '[cluster]\nname = "formed"\n',
             **{f"tls/{name}": "text\n" for name in ("ca.pem", "tls.conf", "127.0.0.1/cert.pem", "127.0.0.1/key.pem")},
@@ -117,6 +118,9 @@ class Scene:
             self._publish("jobs")
         self._api("PUT", f"policies/{self.vhost}/limit", {"pattern": "^jobs$", "definition": {"max-length": 100}})
         self._wait_for_queues("statistics", lambda queues: all("messages" in queue for queue in queues.values()))
+
+    def dump_a_queue(self):
+        self.cluster.rmqha("queue dump jobs --vhost", self.vhost, "-o", self.template / "saved.dump")
 
     def connect_a_client(self):
         self.client = self.cluster.connect(self.vhost, name="bystander")

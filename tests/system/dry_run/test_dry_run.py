@@ -4,7 +4,7 @@ The commands come from the program itself: each needs a case in cases.py. A case
 and must then try to change something: that proves its arguments, and that the witness sees such a change.
 
 The same cases run without --dry-run in a read-only context, and as a user with the tag management and no
-way to the hosts.
+way to the hosts. Those that change the cluster also run with another vhost given, and fenced into that one.
 """
 import fcntl
 import os
@@ -21,7 +21,7 @@ from lab.cluster import Cluster
 from lab.program import ROOT, commands_of
 from lab.proxy import in_background
 from lab.wait import wait_until
-from system.dry_run.cases import CASES
+from system.dry_run.cases import CASES, WITHOUT_VHOST
 from system.dry_run.proxies import Witness, files_in
 from system.dry_run.scene import Scene
 
@@ -119,6 +119,19 @@ def check_read_only(scene, case):
     assert not in_cluster(changes)
     assert status != 77 or ("is read-only" in output and not scene.witness.requests), output
     assert status != 77 or case.kind != "reads"
+    return status == 77
+
+
+def check_scope(scene, case):
+    """The case is about the context's vhost. It changes nothing outside another that is given, or says why it has none."""
+    reason = next((reason for reason, commands in WITHOUT_VHOST.items()
+                   if any(case.line.startswith(command.strip()) for command in commands.split(","))), "")
+    status, output, changes = try_case(scene, case, "--config", "fenced.toml", *["--vhost", scene.vhost] * (not reason))
+    assert status == 77 and "only_vhost" in output and reason in output and not in_cluster(changes), output
+    if "nodes" not in reason:
+        status, output, changes = try_case(scene, case, "--vhost", scene.vhost + "-new")
+        assert [one for one in in_cluster(changes) if not re.search(f"/{scene.vhost}-new(/|$)", one)] == [], output
+        assert not reason or status == 64, output
 
 
 def check_rights(scene, case):
@@ -133,7 +146,8 @@ def check_rights(scene, case):
 
 def test_command(scene, case):
     if case.line != "cluster up":  # it would start one
-        check_read_only(scene, case)
+        if check_read_only(scene, case):
+            check_scope(scene, case)
         check_rights(scene, case)
     if case.kind != "elsewhere":
         check_dry_run(scene, case)
