@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <sstream>
 
@@ -34,8 +35,10 @@ std::string run_tool(std::string const& cluster, std::string const& node, std::v
 OwnCluster::OwnCluster(local::Server const& server, std::vector<std::string> const& options)
     : m_name(unique_name("own"))
 {
-    std::vector<std::string> words{"cluster", "up",     "--name", m_name,     "--nodes",
-                                   "1",       "--wait", "10m",    "--server", server.home};
+    std::vector<std::string> words{"cluster", "up", "--name", m_name, "--wait", "10m", "--server", server.home};
+    if (!std::ranges::contains(options, "--nodes")) {
+        words.insert(words.end(), {"--nodes", "1"});
+    }
     if (!server.chroot.empty()) {
         words.insert(words.end(), {"--chroot", server.chroot});
     }

@@ -17,17 +17,15 @@ TEST_CASE("deleting a queue tells whose messages no longer arrive, and what is n
         .exchanges = {{.name = "dlx", .type = "fanout"}, {.name = "ring", .type = "x-consistent-hash"}},
         .bindings = {{.source = "dlx", .destination = {Kind::queue, "dead"}},
                      {.source = "ring", .destination = {Kind::queue, "shard"}}}};
-    auto const unknown_keys = [&](std::string const& queue) {
+    auto const needed_keys = [&](std::string const& queue) {
         std::vector<std::string> keys;
-        for (auto const& one : topology::unaccepted_unknowns(differences_by_deleting(vhost, {queue}), {})) {
+        for (auto const& one : topology::objections_among(differences_by_deleting(vhost, {queue}))) {
             keys.push_back(one.key);
         }
         return keys;
     };
-    CHECK(topology::risk_text(differences_by_deleting(vhost, {"dead"})) ==
-          "risk losing messages of queue \"work\" and 1 other object");
-    CHECK(unknown_keys("dead").empty());
-    CHECK(differences_by_deleting(vhost, {"odd"}).empty()); // its argument goes with it
-    CHECK(unknown_keys("shard") == std::vector<std::string>{"x-consistent-hash"});
-    CHECK(unknown_keys("mqtt-subscription-aqos1") == std::vector<std::string>{"plugin-queue"});
+    CHECK(needed_keys("dead") == std::vector<std::string>{"dead-letters"}); // its own routes go with it
+    CHECK(differences_by_deleting(vhost, {"odd"}).empty());                 // its argument goes with it
+    CHECK(needed_keys("shard") == std::vector<std::string>{"x-consistent-hash"});
+    CHECK(needed_keys("mqtt-subscription-aqos1") == std::vector<std::string>{"plugin-queue"});
 }

@@ -112,8 +112,29 @@ TEST_CASE("a policy that outranks another takes its dead-letter exchange away", 
     auto const found = topology::effects_of(vhost, {making(policy_for_all("new", 1, {{"max-age", "\"1D\""}}))});
     CHECK(found.differences.empty()); // it does not apply to a classic queue
     auto const lazy = making(policy_for_all("new", 1, {{"queue-leader-locator", "\"balanced\""}}));
-    CHECK(topology::risk_text(topology::effects_of(vhost, {lazy}).differences) ==
-          "risk losing messages of queue \"q\"");
+    auto const objections = topology::objections_among(topology::effects_of(vhost, {lazy}).differences);
+    REQUIRE(objections.size() == 1);
+    CHECK(objections[0].key == "dead-letter-exchange");
+}
+
+TEST_CASE("a limit needs no consent if the changed policy itself sets it", "[topology]")
+{
+    auto const keys_of = [](std::vector<management::Policy> const& there, policy::Change const& change) {
+        auto const is_stated = [&](topology::Difference const& one) { return topology::is_stated_by({change}, one); };
+        std::vector<std::string> keys;
+        for (auto const& one :
+             topology::objections_among(topology::effects_of(one_queue_with(there), {change}).differences, is_stated)) {
+            keys.push_back(one.key);
+        }
+        return keys;
+    };
+    auto const low = policy_for_all("low", 0, {{"max-length", "10"}});
+    auto const high = policy_for_all("high", 1, {{"max-length", "20"}, {"overflow", "\"reject-publish\""}});
+    CHECK(keys_of({}, making(low)).empty());
+    CHECK(keys_of({high}, making(policy_for_all("top", 2, {{"max-length", "30"}}))) ==
+          std::vector<std::string>{"overflow"});
+    CHECK(keys_of({low, high}, {.kind = policy::ChangeKind::remove, .before = high, .after = {}}) ==
+          std::vector<std::string>{"max-length", "overflow"});
 }
 
 TEST_CASE("a tie is unknown, unless it only lasts until the old policy is deleted", "[topology]")
@@ -121,11 +142,11 @@ TEST_CASE("a tie is unknown, unless it only lasts until the old policy is delete
     auto const old = policy_for_all("old", 0, {{"max-length", "10"}});
     auto const renamed = making(policy_for_all("new", 0, {{"max-length", "20"}}));
     auto const tied = topology::effects_of(one_queue_with({old}), {renamed}).differences;
-    CHECK(topology::unaccepted_unknowns(tied, {}).size() == 1);
-    CHECK(topology::unaccepted_unknowns(tied, {"policy-tie"}).empty());
+    CHECK(topology::objections_among(tied).size() == 1);
+    CHECK(topology::unaccepted(topology::objections_among(tied), topology::Impact::unknown, {"policy-tie"}).empty());
 
     policy::Change const removal{.kind = policy::ChangeKind::remove, .before = old, .after = {}};
     auto const effects = topology::effects_of(one_queue_with({old}), {renamed, removal});
-    CHECK(topology::unaccepted_unknowns(effects.differences, {}).empty());
+    CHECK(topology::objections_among(effects.differences).empty());
     CHECK(effects.limits.empty());
 }

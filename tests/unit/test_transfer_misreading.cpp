@@ -1,3 +1,4 @@
+#include "base/error.hpp"
 #include "support/catch.hpp"
 #include "transfer/misreading.hpp"
 
@@ -50,10 +51,19 @@ TEST_CASE("so do the lists and wildcards of other languages")
 TEST_CASE("ordinary values and regular expressions raise no doubt")
 {
     for (auto const* const condition :
-         {"type!=invoice", "type=", "age>1h", "header.tenant", "body~fish and chips", "type~^(a|b).*$",
+         {"type!=invoice", "age>1h", "header.tenant", "body~fish and chips", "type~^(a|b).*$",
           R"(body~"state":"failed")", "header.error=no route, giving up", R"(body={"a":1,"b":2})", "type=\"",
           "type!~^a{1,2}$", "type!~[a-z,]", "header.error!=no route"}) {
         CAPTURE(condition);
         CHECK(meant_by(condition).empty());
     }
+}
+
+TEST_CASE("a doubtful or empty value is refused, with the way to mean it")
+{
+    for (auto const* const condition : {"type!=", "type=", "header.tenant!~", R"(type="invoice")"}) {
+        CAPTURE(condition);
+        CHECK_THROWS_AS(transfer::refuse_misreadings(transfer::Selection({condition})), base::Error);
+    }
+    CHECK_NOTHROW(transfer::refuse_misreadings(transfer::Selection({"header.tenant", "type!=invoice"})));
 }

@@ -271,7 +271,8 @@ TEST_CASE("every classic queue that a plan calls ready becomes a quorum queue in
     for (auto const& [name, arguments] : queues) {
         CHECK(migration.queue(to, name).at("arguments").at("x-queue-type") == "quorum");
     }
-    auto const read = migration.rmqha({"--vhost", to, "consume", "lazy", "--peek"});
+    auto const read =
+        test::run_rmqha({"--context", migration.cluster.name(), "--vhost", to, "consume", "lazy", "--peek"});
     CHECK(read.output == "lazy\nlazy\nlazy\nlazy\nlazy\n");
 
     auto back = migrate;

@@ -531,13 +531,15 @@ TEST_CASE("leaders are spread over the nodes", "[live]")
     };
     REQUIRE(queues.until(unbalanced));
     CHECK(queues.until([&] {
-        auto const planned = queues.rmqha({"queue", "rebalance", "--dry-run"});
+        auto const planned = queues.rmqha({"queue", "rebalance", "--all-vhosts", "--dry-run"});
         return planned.status == 0 && planned.output.find("leaders would move") != std::string::npos;
     }));
     CHECK(queues.until(unbalanced));
-    CHECK(queues.until([&] { return queues.rmqha({"queue", "rebalance", "--yes"}).status == 0 && !unbalanced(); }));
+    CHECK(queues.until([&] {
+        return queues.rmqha({"queue", "rebalance", "--all-vhosts", "--yes"}).status == 0 && !unbalanced();
+    }));
     CHECK(queues.until([&] { return leaders().size() == 3; }));
-    CHECK_THAT(queues.rmqha({"queue", "rebalance", "--dry-run"}).output,
+    CHECK_THAT(queues.rmqha({"queue", "rebalance", "--all-vhosts", "--dry-run"}).output,
                Contains("already balanced") || Contains("about 1 of") || Contains("about 2 of"));
 }
 
@@ -629,7 +631,7 @@ TEST_CASE("mirrors of all three modes are shown, synchronised by hand, and take 
     };
     REQUIRE(queues.until([&] { return mirrors("all") == 2 && mirrors("two") == 1 && mirrors("named") == 1; }));
     CHECK(queues.until([&] { return queues.names({"--unsynchronised"}) == Names{"all", "named", "two"}; }));
-    auto const risky = queues.rmqha({"queue", "rebalance", "--yes"}); // all three are led by one node
+    auto const risky = queues.rmqha({"queue", "rebalance", "--all-vhosts", "--yes"}); // all three are led by one node
     CHECK(risky.status == 69);
     CHECK_THAT(risky.errors, Contains("unsynchronised mirror") && Contains("rmqha queue sync"));
 

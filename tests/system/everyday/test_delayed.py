@@ -60,8 +60,8 @@ def test_a_queue_is_not_empty_while_its_exchange_may_hold_messages(plugin):
 
 
 @pytest.mark.parametrize("line", ["queue delete jobs", "setup delete binding later", "setup delete exchange later"])
-def test_a_deletion_asks_with_their_number(plugin, line):
-    assert 'drop up to 50 delayed messages of exchange "later"' in plugin.rmqha(line, exits=64).flat
+def test_a_deletion_is_refused_with_their_number(plugin, line):
+    assert 'drop up to 50 delayed messages of exchange "later"' in plugin.rmqha(line, "--yes", exits=1).flat
     plugin.waiting = 0
     assert "delayed" not in plugin.rmqha(line, "--dry-run").flat.replace("x-delayed-message", "")
 

@@ -42,13 +42,13 @@ class TestObjects:
         granted = cluster.api("GET", f"permissions/{vhost.path}/ann")
         assert [granted[key] for key in ("configure", "write", "read")] == ["^tmp", "^out", ".*"]
         connection = cluster.connect(vhost.name, ("ann", "first secret"))
-        wait_until("it is counted", lambda: "1 connection" in vhost.rmqha("setup delete user ann --dry-run"))
-        vhost.rmqha("setup delete user ann", exits=64)
+        wait_until("it is counted", lambda: "1 connection" in cluster.rmqha("setup delete user ann --dry-run"))
+        cluster.rmqha("setup delete user ann", exits=64)
         connection.close()
-        vhost.rmqha("setup delete user ann --yes")
+        cluster.rmqha("setup delete user ann --yes")
         assert cluster.api("GET", "users/ann") is None
-        vhost.rmqha("setup delete user ann --yes", exits=1)
-        assert "logged in" in vhost.rmqha(f"setup delete user {cluster.user} --yes", exits=3)
+        cluster.rmqha("setup delete user ann --yes", exits=1)
+        assert "logged in" in cluster.rmqha(f"setup delete user {cluster.user} --yes", exits=3)
 
     def test_a_second_limit_of_a_user_changes_nothing_else(self, cluster, vhost, tmp_path):
         if cluster.version < (3, 9):
@@ -61,7 +61,7 @@ class TestObjects:
             {"name": "lim", "tags": ["monitoring"], "limits": {"max-channels": 9, "max-connections": 5}}]
         assert cluster.api("GET", f"permissions/{vhost.path}/lim")["read"] == ".*"
         cluster.connect(vhost.name, ("lim", "first secret")).close()
-        vhost.rmqha("setup delete user lim --yes")
+        cluster.rmqha("setup delete user lim --yes")
         assert cluster.api("GET", "users/lim") is None
 
     def test_an_unset_variable_changes_no_password(self, cluster, vhost):
@@ -117,12 +117,13 @@ class TestObjects:
 
     @pytest.mark.parametrize("file", ["team.toml", "team.json"])
     def test_the_export_of_one_vhost_prunes_no_other(self, cluster, vhost, tmp_path, file):
-        assert "--only-vhost" in vhost.rmqha("setup export", tmp_path / "all.toml")
-        assert vhost.rmqha("setup export", tmp_path / file, "--only-vhost", vhost.name) == ""
+        vhost.rmqha("setup export --all-vhosts", tmp_path / "all.toml")
+        assert vhost.rmqha("setup export", tmp_path / file) == ""
         assert "password_hash" not in (tmp_path / file).read_text()
         cluster.api("PUT", "queues/%2F/theirs", {"durable": True})
         cluster.rmqha("setup diff", tmp_path / "all.toml", cluster.context, "--only-vhost", vhost.name)
-        assert 'also reaches vhost "/"' in vhost.rmqha("setup plan --prune", tmp_path / "all.toml", exits=1)
+        assert "theirs" not in vhost.rmqha("setup plan --prune", tmp_path / "all.toml")
+        assert "theirs" in vhost.rmqha("setup plan --prune --all-vhosts", tmp_path / "all.toml", exits=1)
         vhost.client.declare("ours", {})
         vhost.rmqha("setup apply --prune --yes", tmp_path / file)
         assert vhost.queue_types() == {} and cluster.api("GET", "queues/%2F/theirs")
@@ -150,7 +151,7 @@ class TestObjects:
         vhost.client.publish("", "a", b"x", {})
         wait_until("the shovel has moved it", lambda: vhost.client.ready("c") == 1)
         vhost.rmqha("setup set shovel s ack-mode=no-ack")
-        vhost.rmqha("setup restart shovel s", exits=64)
+        assert "--accept links" in vhost.rmqha("setup restart shovel s --yes", exits=1).flat
         vhost.rmqha("setup delete shovel s --yes")
         assert cluster.api("GET", f"parameters/shovel/{vhost.path}") == []
 
@@ -170,8 +171,8 @@ class TestWatching:
                      "queue unrouted", "binding rest destination=unrouted", "binding shop destination=mail routing_key=m.*"):
             vhost.rmqha("setup set " + line)
         for line in ("shop", "shop --binding-key other", "shop --binding-key m.1"):
-            assert "alternate exchange" in vhost.rmqha("consume --exchange " + line, exits=64).flat
-        tap = watch(vhost, "shop --count 2 --yes")
+            assert "alternate exchange" in vhost.rmqha("consume --yes --exchange " + line, exits=1).flat
+        tap = watch(vhost, "shop --count 2 --accept route")
         for key in ("other", "m.1"):
             vhost.client.publish("shop", key, key.encode(), {})
         vhost.client.channel.queue_unbind("mail", "shop", "m.*")
@@ -205,7 +206,7 @@ def test_a_conditional_deletion_takes_what_it_can(vhost):
             vhost.client.declare(f"{name}.{kind}", {"x-queue-type": kind})
         vhost.client.publish("", f"full.{kind}", b"x", {})
         vhost.client.subscribe(f"used.{kind}", 1)
-    said = vhost.rmqha("queue delete --pattern . --if-empty --if-unused --yes", exits=3)
+    said = vhost.rmqha("queue delete --pattern ^ --if-empty --if-unused --yes", exits=3)
     assert (said.count("not empty"), said.count("in use")) == (2, 2)
     assert sorted(vhost.queue_types()) == ["full.classic", "full.quorum", "used.classic", "used.quorum"]
 

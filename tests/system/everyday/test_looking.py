@@ -117,7 +117,7 @@ def test_a_monitoring_user_lists_what_an_administrator_does(cluster, vhost, tmp_
     for kind in ("exchanges", "queues", "bindings"):
         seen = reader.json("setup list", kind, "--vhost", vhost.name)["objects"]
         assert seen and seen == vhost.rmqha.json("setup list", kind)["objects"]
-    assert vhost.name in reader("setup list vhosts")
+    assert vhost.name in reader("setup list vhosts", exits=3).out
     assert "no permission" in reader("setup list exchanges --vhost /", exits=77)
     assert "no permission" in reader("setup list shovels --vhost /", exits=77)
     assert "administrator" in reader("setup list users", exits=77)

@@ -46,33 +46,34 @@ def findings(vhost, queue):
 
 
 class TestGate:
-    def test_a_cut_route_is_asked_about_while_messages_wait_before_it(self, vhost):
+    def test_a_cut_route_is_refused_with_the_messages_that_wait_before_it(self, vhost):
         fill(vhost, "jobs", 0)
         vhost.client.channel.queue_bind("jobs", "amq.topic", "jobs.#")
         fill(vhost, "minute", 0, {"x-message-ttl": HOUR, "x-dead-letter-exchange": "amq.topic"})
         fill(vhost, "hour", 3, TO_JOBS | {"x-message-ttl": HOUR, "x-dead-letter-routing-key": "minute"})
         cuts = ("policy set p ^minute dead-letter-routing-key=dead", "setup delete binding amq.topic", "queue delete jobs")
         for line in cuts:
-            assert 'drop 3 messages of queue "hour"' in vhost.rmqha(line, exits=64).flat
-            assert 'would drop 3 messages of queue "hour"' in vhost.rmqha(line, "--dry-run").flat
+            assert 'drop 3 messages of queue "hour"' in vhost.rmqha(line, "--yes", exits=1).flat
+            assert 'would drop 3 messages of queue "hour"' in vhost.rmqha(line, "--dry-run", exits=(1, 3)).flat
         assert vhost.cluster.api("GET", f"policies/{vhost.path}") == []
         vhost.client.channel.queue_purge("hour")
-        assert "are dropped" in vhost.rmqha(cuts[0]).flat
+        assert "are dropped" in vhost.rmqha(cuts[0], "--yes", exits=1).flat
+        vhost.rmqha(cuts[0], "--accept", "dead-letters")
 
-    def test_a_policy_that_loses_its_dead_letter_key_is_asked_about(self, vhost):
+    def test_a_policy_that_loses_its_dead_letter_key_is_refused(self, vhost):
         fill(vhost, "jobs", 0)
         vhost.client.channel.queue_bind("jobs", "amq.direct", "job")
         line = "policy set p ^later dead-letter-exchange=amq.direct"
         vhost.rmqha(line, "dead-letter-routing-key=job")
         fill(vhost, "later", 3, {"x-message-ttl": HOUR})
-        assert 'drop 3 messages of queue "later"' in vhost.rmqha(line, exits=64).flat
+        assert 'drop 3 messages of queue "later"' in vhost.rmqha(line, "--yes", exits=1).flat
 
     def test_a_tap_does_not_take_the_dead_letters_that_a_queue_keeps(self, cluster, vhost):
         if cluster.version < (3, 10):
             pytest.skip("at-least-once dead-lettering needs RabbitMQ 3.10")
         fill(vhost, "safe", 0, QUORUM | {"x-dead-letter-exchange": "amq.topic", "x-overflow": "reject-publish",
                                          "x-dead-letter-strategy": "at-least-once"})
-        assert "a quorum queue keeps" in vhost.rmqha("consume --exchange amq.topic", exits=64).flat
+        assert "a quorum queue keeps" in vhost.rmqha("consume --exchange amq.topic --yes", exits=1).flat
 
     def test_a_byte_limit_above_what_has_just_arrived_is_not_asked_about(self, vhost):
         fill(vhost, "jobs", 3)
@@ -128,9 +129,9 @@ class TestGate:
             other.client.publish("amq.fanout", "", b"link %d" % number, {})
         for line in lines:
             rmqha = cluster.rmqha if "vhost" in line else vhost.rmqha
-            assert "deletes its queue at the source, with up to" in rmqha(line, exits=64).flat
+            assert "deletes its queue at the source, with up to" in rmqha(line, "--yes", exits=1).flat
         for line in ("queue delete work", "setup delete queue work") * (kind == "shovel"):
-            assert "would go on to drop all its messages" in vhost.rmqha(line, exits=64).flat
+            assert "would go on to drop all its messages" in vhost.rmqha(line, "--yes", exits=1).flat
         remedy = wait_until("the loop is reported", lambda: [
             one["remedy"] for one in other.rmqha.json("monitor check flow", exits=ANY)["findings"]
             if one["code"] == "QUEUE-POISON" and one.get("vhost") == other.name])[0]
@@ -138,7 +139,7 @@ class TestGate:
         arrived = set()
         wait_until("all arrive", lambda: arrived.update(one[2] for one in take_all(vhost.client.channel, "work"))
                    or len(arrived) == 21)
-        wait_until("nothing is asked any more", lambda: vhost.rmqha(lines[0], exits=(0, 64)).code == 0)
+        wait_until("nothing is refused any more", lambda: vhost.rmqha(lines[0], exits=(0, 1)).code == 0)
 
 
 class TestTransfers:
@@ -310,7 +311,7 @@ def test_a_tap_warns_when_it_cannot_follow_the_bindings(cluster, vhost, tmp_path
     vhost.client.channel.queue_bind("jobs", "shop")
     cluster.add_user("watcher", "secret", vhost.name, tags="management")
     (tmp_path / "password").write_text("secret")
-    tap = vhost.rmqha.start("consume --exchange shop --yes --user watcher --password-file", tmp_path / "password")
+    tap = vhost.rmqha.start("consume --exchange shop --accept route --user watcher --password-file", tmp_path / "password")
     assert tap.prints("watching exchange")
     cluster.add_user("watcher", "secret", vhost.name)
     wait_until("it warns", lambda: vhost.client.publish("shop", "", b"", {}) and "cannot read the exchange's bindings" in tap.err)

@@ -101,7 +101,7 @@ def test_new_node_joins_a_cluster_on_mnesia(site):
     assert disabled_flags(new) > {"khepri_db"}
 
     site.use_context(["rabbit1", "rabbit2"])
-    site.rmqha("cluster enable-flags")
+    site.rmqha("cluster enable-flags --yes")
     site.rmqha("cluster enable-flags khepri_db", exits=64)  # nobody to ask
     assert disabled_flags(new) == {"khepri_db"}
     site.rmqha("cluster enable-flags khepri_db --yes")

@@ -110,31 +110,18 @@ class TestMisreadings:
     @pytest.mark.parametrize("command", ["queue purge dead --yes", "queue move dead other"])
     def test_quotes_do_not_remove_what_was_to_stay(self, scene, dead, command):
         line = f"""{command} --where 'type!="invoice"'"""
-        assert "3 of 3 messages match" in scene.rmqha(f"{line} --dry-run", 1).flat
-        assert "Write --where 'type!=invoice'" in scene.rmqha(line, 1).flat
+        for words in (f"{line} --dry-run", line):
+            assert "Did you mean --where 'type!=invoice'" in scene.rmqha(words, 64).flat
         scene.holds({"dead": 3})
         scene.client.publish("", "dead", b"x", {"type": '"invoice"'})
-        assert "Did you mean" in scene.rmqha(line)
+        scene.rmqha(f"{line} --literal")
         scene.holds({"dead": 1})
         assert "Did you mean" not in scene.rmqha(f"""{command} --where 'type!="ping"' --literal""")
         scene.holds({"dead": 0})
 
     @pytest.mark.parametrize("command", ["purge dead", "move dead other", "copy dead other", "retry dead",
                                          "inspect dead", "dump dead -o FILE"])
-    def test_a_dry_run_counts_the_matches_unless_consumers_would_wait(self, scene, dead, command):
+    def test_a_dry_run_takes_no_message_to_count_the_matches(self, scene, dead, command):
         line = f"queue {command} --where type=ping --dry-run".replace("FILE", str(scene.folder / "file"))
-        assert "1 of 3 messages match" in scene.rmqha(line).flat
-        assert '"matching": 1' in scene.rmqha(f"{line} --format json").flat
-        scene.holds({"dead": 3})
-        with scene.cluster.connect(scene.vhost.name) as worker:
-            channel = worker.channel()
-            channel.basic_qos(prefetch_count=1)
-            channel.basic_consume("dead", lambda *_: None)
-            assert "not counted: its consumers would have to wait" in scene.rmqha(line).flat
-
-    def test_a_dry_run_uses_up_no_delivery(self, scene):
-        if not scene.counts_returns:
-            pytest.skip("from RabbitMQ 4.3 on, reading is no failed delivery")
-        scene.queue("q", QUORUM | {"x-delivery-limit": 20}, messages=1)
-        assert "not counted: reading counts as a failed delivery" in scene.rmqha("queue purge q --where body=0 --dry-run").flat
-        assert not scene.client.channel.basic_get("q", auto_ack=True)[0].redelivered
+        assert "not counted: a dry run takes no message" in scene.rmqha(line).flat
+        assert not scene.client.channel.basic_get("dead", auto_ack=True)[0].redelivered

@@ -133,7 +133,7 @@ def test_delete_if_it_exists(cluster, vhost):
     cluster.api("PUT", f"policies/{vhost.path}/old", {"pattern": "^none", "definition": {"max-length": 1}})
     cluster.add_user("old", "secret", vhost.name)
     for line, path in (("queue delete", f"queues/{vhost.path}"), ("policy delete", f"policies/{vhost.path}"),
-                       ("setup delete exchange", f"exchanges/{vhost.path}"), ("setup delete user", "users")):
+                       ("setup delete exchange", f"exchanges/{vhost.path}"), ("setup delete user --all-vhosts", "users")):
         assert [vhost.rmqha.json(line, "old", "--if-exists", "--yes")["changed"] for _ in range(2)] == [True, False]
         assert cluster.api("GET", path + "/old") is None
         vhost.rmqha(line, "old", "--yes", exits=1)
@@ -149,7 +149,7 @@ def test_nightly_clean_up(vhost):
     fill(vhost, "stream", 0, {"x-queue-type": "stream"})
     vhost.client.channel.queue_declare("private", exclusive=True)
     before = set(vhost.queue_types())
-    line = "queue delete --pattern . --only-empty --only-unused --yes"
+    line = "queue delete --pattern ^ --only-empty --only-unused --yes"
     wait_until("the statistics have the consumers", lambda: all(
         vhost.cluster.api("GET", f"queues/{vhost.path}/used.{kind}").get("consumers") for kind in ("classic", "quorum")))
     assert {one["name"] for one in vhost.rmqha.json(line, "--dry-run")["queues"]} == {"old.classic", "old.quorum"}
@@ -160,7 +160,7 @@ def test_nightly_clean_up(vhost):
 def test_purge_a_vhost(vhost):
     fill(vhost, "a", 3)
     fill(vhost, "b", 3, QUORUM)
-    assert [vhost.rmqha.json("queue purge --pattern . --yes")["changed"] for _ in range(2)] == [True, False]
+    assert [vhost.rmqha.json("queue purge --pattern ^ --yes")["changed"] for _ in range(2)] == [True, False]
     assert (vhost.client.ready("a"), vhost.client.ready("b")) == (0, 0)
 
 
@@ -178,7 +178,7 @@ def test_export_without_passwords(cluster, vhost):
 def test_clone_a_vhost(cluster, vhost, other):
     cluster.rmqha(f"setup apply - --set name={vhost.name}", stdin=APPLICATION)
     exported = cluster.rmqha("setup export --only-vhost", vhost.name).out
-    assert "--to-vhost" in other.rmqha("setup apply -", stdin=exported).err
+    assert "--to-vhost" in other.rmqha("setup apply -", stdin=exported, exits=65).err
     cluster.rmqha("setup apply - --to-vhost", other.name, stdin=exported)
     assert {line.replace(other.name, vhost.name) for line in other.definitions()} == vhost.definitions()
 

@@ -1,4 +1,6 @@
 """--only-vhost, and only_vhost in a context, for an administrator."""
+import os
+
 import pytest
 
 from lab.wait import wait_until
@@ -44,9 +46,13 @@ def test_commands_that_change(cluster, vhost, other, limited):
     for command in ("policy", "setup"):
         files = FILES % (vhost.name, other.name)
         files = files.replace("queues = []", "") if command == "policy" else files
-        assert "leaving out" in limited(command, "apply", "-", "--prune", "--yes", stdin=files).err
+        assert "leaving out" in limited(command, "apply", "-", "--prune", "--yes", "--accept=dead-letter-exchange",
+                                        stdin=files).err
     assert not vhost.queue_types() and not cluster.api("GET", f"policies/{vhost.path}") and other.definitions() == before
-    assert "--to-vhost" in limited("setup apply - --to-vhost", other.name, stdin="queues = []", exits=64).err
+    limited("setup apply - --to-vhost", other.name, stdin="queues = []", exits=77)
+    limited("setup delete vhost --yes", other.name, exits=77)
+    limited("setup set user rmqha tags=", exits=77)
+    limited("queue purge deep --yes", env=os.environ | {"RMQHA_ONLY_VHOST": other.name}, exits=77)
     other.client.subscribe("deep", 1)
     wait_until("its consumer is listed", lambda: other.name in limited("client list --queue deep --vhost", other.name).out)
     limited("queue rebalance --yes", exits=77)
@@ -54,3 +60,10 @@ def test_commands_that_change(cluster, vhost, other, limited):
     assert f'closed 1 connection to vhost "{vhost.name}"' in limited("client close --of-user rmqha --yes").out
     assert other.client.ready("deep") == 29
     vhost.forget_client()
+
+
+def test_a_narrow_audit_keeps_the_baseline_of_other_vhosts(cluster, vhost, other, limited, tmp_path):
+    baseline = tmp_path / "baseline.toml"
+    for rmqha in (cluster.rmqha, limited):
+        rmqha("monitor audit --write-baseline", baseline, exits=(0, 1, 3))
+        assert other.name in baseline.read_text()

@@ -87,7 +87,8 @@ def test_what_is_hidden_is_named_once(cluster, vhost, neighbour):
     vhost.rmqha("setup apply - --prune-cluster --yes", stdin=everything, exits=77)
     fill(vhost, "own", 0)
     vhost.rmqha("queue list --vhost", neighbour.name, exits=77)
-    for line in ("setup delete queue theirs", "queue delete theirs", "policy delete theirs", "setup delete user rmqha"):
+    for line in ("setup delete queue theirs", "queue delete theirs", "policy delete theirs",
+                 "setup delete user rmqha --all-vhosts"):
         vhost.rmqha(line, "--vhost", neighbour.name, "--if-exists", "--yes", exits=77)
 
 
@@ -120,7 +121,7 @@ def test_a_shovel_into_a_deleted_queue(cluster, vhost):
     uri = f"amqp:///{vhost.path}"
     vhost.rmqha(f"setup set shovel in src-uri={uri} src-queue=from dest-uri={uri} dest-queue=to")
     wait_until("it runs", lambda: [one for one in cluster.api("GET", f"shovels/{vhost.path}") if one["state"] == "running"])
-    assert "delivers to it" in vhost.rmqha("queue delete to --dry-run").flat
+    assert "delivers to it" in vhost.rmqha("queue delete to --dry-run", exits=1).flat
     assert "not checked whether a shovel" in vhost.login("management")("queue delete to --dry-run").flat
 
 

@@ -18,7 +18,8 @@ def test_several_exchanges_are_watched_and_replayed_elsewhere(vhost):
     assert numbers_in(vhost, "live") == [0, 1]
     vhost.rmqha("publish --ndjson --override -e '' -r scratch", stdin=seen)
     assert (numbers_in(vhost, "scratch"), numbers_in(vhost, "live")) == ([1, 2], [])
-    assert "--override" in vhost.rmqha("publish --ndjson -e '' -r scratch", stdin=seen.splitlines()[0]).err
+    assert "--override" in vhost.rmqha("publish --ndjson -e '' -r scratch", stdin=seen, exits=64).err
+    vhost.rmqha("publish --ndjson --override=false -e '' -r scratch", stdin=seen.splitlines()[0])
     assert (numbers_in(vhost, "scratch"), numbers_in(vhost, "live")) == ([], [1])
 
 
