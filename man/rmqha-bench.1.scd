@@ -56,7 +56,7 @@ behind (their names begin with _rmqha.bench._).
 *-x*, *--producers* _N_
 	@help.
 
-*-y*, *--consumers* _N_
+*--consumers* _N_
 	@help. Each consumer reads one queue; each consumer of a stream reads all messages.
 
 *-s*, *--size* _SIZE_
@@ -90,10 +90,13 @@ behind (their names begin with _rmqha.bench._).
 	@help. The queues are created on the nodes in turn, by *--strategy*. Each producer and consumer uses one queue.
 
 *--queue* _QUEUE_
-	@help A queue is in use if it has ready messages or consumers. After a yes, or with *--yes*, messages from other
-	publishers are consumed and discarded, and the queue's own consumers get test messages. Otherwise such a message is
-	not acknowledged, so it stays in the queue, and it ends the run with exit code 1. *--no-ack* cannot leave a message
-	in the queue, and so always asks. For a stream, add *-t stream*.
+	@help A queue is in use if it has ready messages or consumers. Then rmqha asks first, because the queue's own consumers
+	get test messages. After a yes at the terminal, or with *--accept foreign-messages*, messages from other publishers are
+	consumed and discarded. Otherwise such a message is not acknowledged, so it stays in the queue, and it ends the run with
+	exit code 1. *--no-ack* cannot leave a message in the queue, and so always asks. For a stream, add *-t stream*.
+
+*--accept* _KEY_
+	@help.
 
 *--transient*
 	@help.
@@ -359,8 +362,8 @@ measure a metric, the condition is false. For example:
 
 [[ *PerfTest*
 :[ *rmqha bench run*
-|  -x, --producers; -y, --consumers
-:  The same
+|  -x, --producers; --consumers
+:  The same; *-y* is short for *--yes*
 |  -s, --size; -vs, --variable-size
 :  *--size*: one size, several in turn, or a range
 |  -r, --rate; -P, --publishing-interval
@@ -443,7 +446,7 @@ Measure the rate at which latency rises:
 
 Keep a steady load during a rolling restart, and check that nothing is lost:
 
-	*rmqha bench run -x 4 -y 4 --queues 4 --rate 8000 -d 10m --assert lost==0*
+	*rmqha bench run -x 4 --consumers 4 --queues 4 --rate 8000 -d 10m --assert lost==0*
 
 Break a node every minute for an hour, and check that nothing is lost:
 

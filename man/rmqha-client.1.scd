@@ -11,7 +11,8 @@ rmqha-client - list and close client connections
 
 # DESCRIPTION
 
-Both commands use the management API, and cover all vhosts. The broker updates its figures every five seconds; "?" means
+Both commands use the management API, and cover all vhosts; *close* keeps to a vhost that is given.
+The broker updates its figures every five seconds; "?" means
 not known. Channels, queues and unacknowledged messages are not known if management statistics are disabled.
 
 # COMMANDS
@@ -29,7 +30,7 @@ then chosen. A connection must meet all the conditions that are given.
 	@help, in the vhost of *--vhost*.
 
 *--only-vhost* _VHOST_
-	@help. *--vhost* alone does not limit these commands.
+	@help. *--vhost* alone does not limit *list*.
 
 *--idle-for* _DURATION_
 	Only the connections that have carried nothing but heartbeats for this long, and hold no unacknowledged or uncommitted
@@ -83,6 +84,12 @@ that node cannot be asked, the queue "may" be deleted.
 	@help.
 
 *--if-exists*
+	@help.
+
+*--accept* _KEY_
+	@help.
+
+*--all-vhosts*
 	@help.
 
 # EXIT STATUS

@@ -337,6 +337,9 @@ says that more will follow.
 *--resume*
 	@help.
 
+*--accept* _KEY_
+	@help.
+
 ## dissolve
 
 Dissolves a cluster and deletes all its data: queues, messages, users and everything else. It lists them and asks
@@ -384,6 +387,12 @@ TLS also needs certificates on the nodes: see *tls*.
 *--check*
 	Only report unsafe users, with the rules of *rmqha monitor audit*: _guest_, weak passwords, applications with the
 	tag _administrator_. The exit code is 1 if there are any, and 3 if some users could not be checked.
+
+*--accept* _KEY_
+	@help.
+
+*--all-vhosts*
+	@help.
 
 ## tls
 
@@ -461,6 +470,9 @@ continue alone, moves the second node's data directory aside, and repeats the jo
 *--resume*
 	@help.
 
+*--accept* _KEY_
+	@help.
+
 ## forget
 
 Removes a node from its cluster, and deletes its data; asks first. The node's quorum queue and stream members are
@@ -472,7 +484,7 @@ You can also remove a node that is down, or whose host no longer exists; such a 
 its old data. If queues still list a node that was removed or reset earlier, this command removes it from their
 members. To replace the members that queues and streams lose, run *rmqha queue repair --all* afterwards.
 
-The question names the messages that go with the node's clients, or says that the queues could not be checked. At the
+Messages that go with the node's clients need *--accept*, and so do queues that could not be checked. At the
 end, the command synchronises the mirrors that replace those of the node: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1).
 
 The command refuses if a queue would lose its majority or its only replica, or if that cannot be checked: see *rmqha
@@ -488,6 +500,9 @@ broker would report success without changing anything. If a majority is lost for
 	@help.
 
 *--resume*
+	@help.
+
+*--accept* _KEY_
 	@help.
 
 ## upgrade-check
@@ -625,7 +640,7 @@ stay connected until then. The output counts these, and the unreplicated queues 
 drain a node that *rmqha failover can-stop* says must not be stopped now. Maintenance mode ends with *revive*, or when
 the node restarts.
 
-The command asks only if disconnecting the clients loses messages, as in exclusive and auto-delete queues, also with
+If disconnecting the clients loses messages, as in exclusive and auto-delete queues, the command needs *--accept*, also with
 *--force*. Afterwards it warns if stopping the node would lose more. See *OTHER CLIENTS' MESSAGES* in *rmqha*(1).
 
 On Kubernetes, the command warns if the pod's preStop hook may never end on a drained node, or if its liveness probe
@@ -638,6 +653,9 @@ such as *rolling-restart*, *join* or *rmqha failover recover*. This does not app
 	@help.
 
 *--force*
+	@help.
+
+*--accept* _KEY_
 	@help.
 
 ## revive
@@ -668,8 +686,9 @@ began are named, and not restarted again. A run that touched no node leaves noth
 context or *--node* must name all nodes of the cluster.
 
 The command does not begin if a quorum queue or stream with fewer than three members bars one of the nodes. Before it
-asks, it warns of queues without a replica, which are unavailable while their node is stopped, and of all messages that
-would be lost: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1). It checks that again before each drain and each stop. If a
+asks, it warns of queues without a replica, which are unavailable while their node is stopped. A loss of messages needs
+*--accept* (see *OTHER CLIENTS' MESSAGES* in *rmqha*(1)), and so does a node whose data directory is not known. It checks
+for losses again before each drain and each stop. If a
 node does not come back, it gives the reason from the node's log, or from what the node printed before it had a log:
 _startup\_log_, _startup\_err_, _rabbitmq-server.log_ and _rabbitmq-server.error.log_ in the log directory, or else
 systemd's journal.
@@ -696,6 +715,9 @@ before.
 	@help. The script uses RabbitMQ's own checks in place of rmqha's.
 
 *--resume*
+	@help.
+
+*--accept* _KEY_
 	@help.
 
 ## rolling-upgrade
@@ -734,17 +756,20 @@ StatefulSet or RabbitmqCluster, wait until Kubernetes has replaced all pods, and
 ## enable-flags
 
 Enables feature flags, and checks that the nodes report them as enabled. A release may require the flags of the one
-before it, so run this command after each upgrade. A flag cannot be disabled again, and a node that does not have it
-can no longer be a member. All members must be running, with the same release series.
+before it, so run this command after each upgrade. It asks first: a flag cannot be disabled again, and a node that does not
+have it can no longer be a member. All members must be running, with the same release series.
 
 _khepri\_db_ moves the metadata store from Mnesia to Khepri, which needs a majority of the nodes to work. This flag and
-experimental ones are enabled only if you name them, and after a question. On RabbitMQ 3.13, _khepri\_db_ is refused,
+experimental ones are enabled only if you name them. On RabbitMQ 3.13, _khepri\_db_ is refused,
 because such a cluster cannot be upgraded.
 
 JSON has _enabled_ (by this call), _disabled_ (afterwards), _commands_ and _done_.
 
 _FLAG..._
 	Feature flag; repeat for more. Default: all stable flags except _khepri\_db_.
+
+*--accept* _KEY_
+	@help.
 
 # FILES
 

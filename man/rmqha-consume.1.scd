@@ -192,7 +192,7 @@ binding, and reads the bindings again every second.
 
 A message that only the temporary queue matches counts as routed. It is not returned to a publisher that has set
 _mandatory_, and rmqha warns of this. Nor does it go to an alternate exchange. That can happen whenever another binding
-is removed, so rmqha asks before it watches an exchange that has one. It also asks before it takes the unroutable dead
+is removed, so it needs *--accept route* to watch an exchange that has one. The same goes for the unroutable dead
 letters that a queue with _dead-letter-strategy at-least-once_ would keep.
 
 The default exchange cannot be watched. Nor can types such as _x-consistent-hash_, which would give the temporary queue

@@ -105,6 +105,7 @@ own.
 
 The answer is yes unless there is an objection. CRITICAL means that the node must not be stopped. UNKNOWN means that
 something could not be checked. Other objections are warnings. Each objection has a code and says what to do.
+An objection that can cost messages is critical, unless *--accept* names its key: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1).
 
 A replica counts if it is online or synchronised, and its node is running and is not one of those to be stopped. Nodes
 in maintenance do not count, because they may stop at any moment. RabbitMQ up to 3.12 does not report maintenance, so
@@ -126,12 +127,12 @@ either if they have crashed on a running node, or are non-voters.
 	messages. A warning unless *--strict*.
 
 *STOP-QUEUE-DELETED*
-	A transient queue is on the node: it is deleted with its messages. A warning unless *--strict*.
+	A transient queue is on the node: it is deleted with its messages. If it is empty, a warning unless *--strict*.
 
 *STOP-MESSAGES-TRANSIENT*, *STOP-MESSAGES-UNSYNCHRONISED*, *STOP-MESSAGES-UNROUTABLE*
 	A classic queue would lose messages: those that are not persistent; all, because no synchronised mirror is left; or,
-	without their publisher noticing, those that are published while it is unavailable. See *OTHER CLIENTS' MESSAGES* in *rmqha*(1). Warnings
-	unless *--strict*. The broker does not count the publishers of AMQP 1.0, MQTT and STOMP. In a
+	without their publisher noticing, those that are published while it is unavailable.
+	The broker does not count the publishers of AMQP 1.0, MQTT and STOMP. In a
 	vhost with such clients, the last code also names a queue that gets more than was counted, or that such a client consumes.
 
 *STOP-MESSAGES-DELAYED*
@@ -145,7 +146,7 @@ either if they have crashed on a running node, or are non-voters.
 *STOP-QUEUE-EXCLUSIVE*, *STOP-QUEUE-AUTO-DELETE*, *STOP-DELIVERY-LIMIT*, *STOP-CONSUMER-AUTO-ACK*
 	The node's clients would be disconnected, and a queue would be deleted with them, or drop messages that they hold; or
 	one of them consumes without acknowledgements.
-	These are warnings; with *--strict*, the answer is no if messages would be lost.
+	Without a loss of messages, these are warnings.
 
 *STOP-NO-NODE-LEFT*
 	No running node would be left; UNKNOWN if the others cannot be reached from here.
@@ -207,6 +208,9 @@ queues, the metadata store and the remaining nodes would all stay available. Ala
 	clusters of *rmqha cluster up*, or if the context has runner settings: rmqha then asks a node.
 
 *--limit* _N_
+	@help.
+
+*--accept* _KEY_
 	@help.
 
 ## run
@@ -562,7 +566,8 @@ possible steps:
 	because an unsynchronised mirror would lose messages as leader. Once all mirrors are synchronised,
 	*rmqha queue rebalance* moves these too.
 
-Steps that lose data name the queues and ask first; *--yes* accepts all of them. *--dry-run* shows the steps as far
+Steps that lose data name the queues and ask first. With *--yes*, a step that loses queues or their messages needs
+*--accept lost-queues*, unless *--replace*, *--lost* or *--force-boot* has asked for it. *--dry-run* shows the steps as far
 as they are known, with the commands to run them by hand, and what it would wait for. A step that depends on a boot
 says what it assumes. Problems that need an operator are reported with a remedy, and the exit code is 1: a full disk, a
 port used by another process, an unreachable host, files that belong to root, or a host that was renamed.
@@ -682,6 +687,9 @@ A step that fails in the same way twice, at least 10 seconds apart, is not tried
 	@help. Without it, *--lost* refuses if a copy would not fit on the disk.
 
 *--no-rebalance*
+	@help.
+
+*--accept* _KEY_
 	@help.
 
 ## history

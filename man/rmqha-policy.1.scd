@@ -90,9 +90,9 @@ the number of messages, and asks for confirmation. It also asks for confirmation
 would exceed _max-length_ when they go back. After your answer it counts again, and changes nothing if more would go. Without a terminal it needs
 *--yes*. *--dry-run* shows the same.
 
-rmqha also asks if dead letters would no longer reach a queue while messages wait to take that way: in a queue that has
-a message TTL or no consumers, or in a delay queue before it. And any change to the policy of a federated exchange
-restarts its links: see *restart* in *rmqha-setup*(1).
+Any loss besides the limits that the policy itself sets needs *--accept*: a dead-letter exchange that goes, because the
+policy is replaced or outranked; a lower limit of another policy that takes over; or queues that cannot be listed. And any
+change to the policy of a federated exchange restarts its links: see *restart* in *rmqha-setup*(1).
 
 *set* and *apply* refuse a policy for quorum queues that has POLICY-OVERFLOW or POLICY-AT-LEAST-ONCE (see *lint*), unless
 you add *--accept overflow* or *--accept dead-letter-strategy*.
@@ -163,8 +163,8 @@ does. On a broker without mirrored queues it changes nothing, and shows how to r
 
 ## delete
 
-Deletes a policy; asks first. It shows which messages would be dropped because a policy with a lower limit
-takes over. Without a terminal it needs *--yes*.
+Deletes a policy; asks first. Without a terminal it needs *--yes*. If queues lose their dead-letter exchange, or a policy with
+a lower limit takes over, it also needs *--accept*.
 
 *--operator*
 	@help.
@@ -290,6 +290,9 @@ _FILE_
 *--accept* _KEY_
 	@help.
 
+*--all-vhosts*
+	@help.
+
 ## apply
 
 Applies the policies of a file. Policies that are already the same are not touched, so a second run changes
@@ -307,6 +310,9 @@ another reason, *apply* stops at that policy; run the same command again to appl
 seconds, unless *--deadline* limits the total.
 
 *--only-vhost* _VHOST_
+	@help.
+
+*--all-vhosts*
 	@help.
 
 *--prune*

@@ -140,8 +140,9 @@ consume --format ndjson*. Blank lines are skipped. For example:
 	{"exchange":"events","routing_key":"user.new","body":"hello","headers":{"tries":1},"properties":{"delivery_mode":2,"message_id":"7"}}
 
 Each envelope needs either _body_ (for text, or a JSON object or array, which is sent as it is written) or _body_base64_ (for other data). Everything else is optional: missing
-values, and each missing header, come from the command line. Values in the envelope win, with a warning, unless you give
-*--override*. The properties are content_type, content_encoding,
+values, and each missing header, come from the command line. Values in the envelope win, unless you give *--override*. An
+envelope with another destination than *--exchange* or *--routing-key* ends the command with exit code 64, unless you
+choose with *--override* or *--override=false*. The properties are content_type, content_encoding,
 delivery_mode, priority, correlation_id, reply_to, expiration (milliseconds, as text), message_id, timestamp, type,
 user_id, app_id and cluster_id.
 

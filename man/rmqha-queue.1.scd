@@ -40,7 +40,8 @@ before they change anything; without a terminal, they need *--yes*. The other co
 With *--dry-run*, all of them show what they would do.
 
 *status*, *delete*, *purge*, *sync*, *repair* and *migrate* take one or more _QUEUE_ names, or *--pattern*, a regular
-expression as in policies. It may match any part of a name: use ^ and $ to match the whole name.
+expression as in policies. It may match any part of a name: use ^ and $ to match the whole name. *delete* and *purge*
+refuse a pattern that has neither.
 
 # COMMANDS
 
@@ -273,8 +274,9 @@ fails. *--yes* agrees to any number.
 
 *delete* also shows what happens to later messages: which routing keys no longer reach a queue, and which queues' dead
 letters would be dropped. In JSON these are listed under _differences_. *delete* needs *--accept* for a queue that
-belongs to a plugin, such as an MQTT session, and for a queue that is bound to an exchange of a type that rmqha does
-not know. Without *--accept*, the exit code is 1, even with *--dry-run*.
+takes dead letters, unroutable messages or those of a shovel; for one that belongs to a plugin, such as an MQTT session; for one
+that is bound to an exchange of a type that rmqha does not know; and if the broker does not report the routes in time.
+Without *--accept*, the exit code is 1, even with *--dry-run*.
 
 *delete* and *purge* never retry a request, because a retry would also remove messages that have arrived since. If no
 answer comes, they report that the result is not known, and continue with the next queue.
@@ -377,6 +379,9 @@ end, or if the zone of a node is not known.
 *--ignore-zones*
 	@help.
 
+*--all-vhosts*
+	@help.
+
 ## repair
 
 Adds missing members to quorum queues and streams, and removes those on nodes that left the cluster; asks first. It adds
@@ -440,10 +445,11 @@ Only the following changes:
 - The redelivered flag and the delivery count are reset, and a message TTL starts again.
 - The broker may reorder headers, and rewrite x-death, x-first-death-\* and x-last-death-\*. From RabbitMQ 4.0 on,
   the counts in x-death start again when the message is next dead-lettered.
-- A user-id that names another user is removed, unless the publishing user has the tag _impersonator_.
+- A user-id that names another user is removed, unless the publishing user has the tag _impersonator_. *move* and *retry*
+  need *--accept user-id* for that.
 - Messages that were published over AMQP 1.0 lose the fields that AMQP 0-9-1 does not have: subject, to,
-  group-sequence, absolute-expiry-time and the types of their IDs. rmqha warns when it sees such clients or messages,
-  but not every such message can be recognised. A shovel with the protocol _amqp10_ on both sides keeps these fields.
+  group-sequence, absolute-expiry-time and the types of their IDs. *move* and *retry* need *--accept amqp-1.0* when
+  they see such clients or messages, but not every such message can be recognised. A shovel with the protocol _amqp10_ on both sides keeps these fields.
 - If the target is a stream, it stores messages in another format, which can change the types of headers.
 
 *Exchange and routing key.* Consumers dispatch by the routing key, and queues dead-letter by it. Some consumers also
@@ -473,7 +479,7 @@ for *--accept*:
 
 _max-length_, _max-length-bytes_
 	The target would drop or dead-letter its oldest messages. With a byte limit, *move* stops at the limit. If the
-	target's own publishers fill it during the move, rmqha can only warn about that afterwards.
+	target's own publishers fill it during the move, rmqha says so afterwards, and exits with 3.
 
 _message-ttl_
 	Messages would expire in the target without being dead-lettered to another queue. This would not happen to them in
@@ -482,6 +488,12 @@ _message-ttl_
 _expires_, _max-age_
 	The target, or its old messages, would be deleted sooner. Publishing does not count as use of a queue, so rmqha
 	keeps a classic target alive by declaring it until the end. It cannot do that for a quorum queue without consumers.
+
+_auto-delete_, _durable_
+	The target goes with its last consumer, or with a restart, and the source does not.
+
+_delay-queue_
+	Messages would begin a delay of more than an hour again.
 
 _dead-letter-cycle_
 	Before RabbitMQ 4.0: a dead letter would expire in the target, and be dropped on its way to a queue that its
@@ -552,7 +564,7 @@ _TO_
 
 *--verify*
 	Read the target queue afterwards, and check that it holds every message that was moved, unchanged apart from the
-	list above. The check is skipped, with a warning, if the target has consumers or is a stream. It is also skipped
+	list above. The check is skipped, with exit code 3, if the target has consumers or is a stream. It is also skipped
 	if reading could exhaust the target's delivery limit: when that limit is low or unknown, or when the
 	target already held messages. A target that is too busy to deliver its messages is not verified either.
 
@@ -651,8 +663,8 @@ They are read as by *inspect*. The file is readable by its owner only, and is ca
 complete.
 
 *A queue in use has no point in time.* Messages that consumers hold or take are not in the file, nor are those that
-arrive after the start. rmqha warns when it sees such clients, and exits with 3 if it could not read all messages that
-were ready at the start. A stream is read up to the end that it had at the start.
+arrive after the start. rmqha exits with 3 if clients held messages at the start, or it could not read all that
+were ready then. A stream is read up to the end that it had at the start.
 
 Some messages cannot be read: those that wait for a delayed retry or for a dead-letter queue, and compressed batches in
 a stream. rmqha compares what it has read with the broker's count, says how many the file lacks (in JSON:
@@ -691,6 +703,7 @@ Publishes the messages of a dump file to a queue, in their order. It first check
 or damaged, *load* names the place, publishes nothing, and exits with 65. See *move* for what changes for consumers,
 and for the objections to a target that would drop messages. *load* stops at a message that the queue does not take,
 and exits with 3. Loading a file twice publishes its messages twice.
+A file from another vhost is loaded only if *--vhost* is on the command line.
 
 If the queue does not exist, the hint declares it with the arguments that it had. *load* objects to putting the dump of
 a delay queue into a queue of that name without a message TTL (_delay-queue_).
@@ -932,14 +945,14 @@ A condition of *--where* is a field, an operator and a value; quote it for the s
 conditions. *=* and *!=* compare exactly, *~* and *!~* search for a regular expression, and *<*, *<=*, *>* and *>=*
 compare numbers. A message that lacks the field meets only *!=* and *!~*.
 
-A value is taken literally, and letter case matters. rmqha warns of one that looks like syntax, such as _"invoice"_, _a and b_, _(a,b)_, _inv%_, _inv\*_ or
-_~inv_, and shows the spelling that you probably meant. If no message has that exact value, *purge*, *move* and *retry*
-refuse to remove messages that the other spelling would keep; they read the queue once more to find out. *--literal*
-turns off both the warning and this check.
+A value is taken literally, and letter case matters. One that is empty, or looks like syntax, such as _"invoice"_, _a and b_,
+_(a,b)_, _inv%_, _inv\*_ or _~inv_, is refused with the spelling that you probably meant. *purge*, *move* and *retry* also refuse
+*!=* and *!~* for a field that no message has; to find out, they first read up to a message that has it. *--literal* turns
+off both checks.
 
-*--dry-run* says how many messages match. It reads the queue as *inspect* does, so its messages are marked as
-redelivered. It says why it cannot count if the queue has consumers or more than 100,000 messages, or if reading would
-count towards a delivery limit or start a retry delay.
+If a regular expression takes too long on a message, as a leading _.\*_ can on a large body, that message is not selected,
+and the exit code is 3. *--dry-run* takes no message, so it counts the matches only in a stream; *inspect --where* counts
+those of a queue.
 
 _origin_, _reason_, _deaths_, _original-routing-key_
 	From the newest entry of the header x-death: the queue where the message died, why (rejected, expired, maxlen or

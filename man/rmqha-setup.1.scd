@@ -94,6 +94,9 @@ A binding has no fields besides those that identify it, so *set* adds one, and l
 *--allow-unknown*
 	@help.
 
+*--all-vhosts*
+	@help.
+
 ## delete
 
 Deletes one object, after showing who is affected and asking. If several have that name, as bindings of one exchange
@@ -103,19 +106,25 @@ deleted, nor are that user's permissions. It exits with 1 if there is no such ob
 *--if-exists*
 	@help, or no such vhost.
 
+*--all-vhosts*
+	@help.
+
 ## restart
 
 Restarts a shovel, or all federation links to an upstream, and waits up to 15 seconds until they are running; else it
-exits with 1. For a shovel that is slow to stop, it waits up to 3 minutes. It asks first if their _ack-mode_ would lose
-the messages in flight.
+exits with 1. For a shovel that is slow to stop, it waits up to 3 minutes. It needs *--accept links* if their _ack-mode_
+would lose the messages in flight.
 
 The link of a federated exchange, and a shovel from an exchange, have a queue of their own at the source, and *delete it
 with its messages when they stop*. They also stop when their parameter or vhost is changed or deleted, or a policy or
 operator policy of the exchange. The broker even restarts the links of *other vhosts*: those to an upstream whose name is
 set anywhere, and all of them when an upstream set or the cluster's name is set.
-So *restart*, *set*, *delete*, *apply* and *rmqha policy* ask first, unless they see that the queue is empty. They can
+So *restart*, *set*, *delete*, *apply* and *rmqha policy* need *--accept links*, unless they see that the queue is empty. They can
 only count it if the source is this cluster. An upstream with _resource-cleanup-mode=never_ keeps its queue, and so does
 a shovel with a _src-queue_. A queue that is kept refuses a link whose _expires_ or _message-ttl_ has changed.
+
+*--accept* _KEY_
+	@help.
 
 ## plan
 
@@ -143,7 +152,6 @@ _FILE_
 	@help. The files must be about one vhost; users and global parameters in them are applied as usual. Messages are not
 	copied. A shovel comes along only if both its URIs name that vhost without a host, such as _amqp:///shop_. Other shovels
 	and all federation upstreams are left out with a warning, because a copy would take messages away from the original.
-	*--vhost* only chooses the vhost of entries that name none.
 
 *--set* _NAME=VALUE_
 	@help. Other users of the machine can see the value on the command line. A variable that no file uses, or that is
@@ -157,14 +165,20 @@ _FILE_
 	@help.
 
 *--only-vhost* _VHOST_
-	@help. The rest is left out, with a warning, and nothing outside is pruned.
+	@help. The rest is left out, and nothing outside is pruned. A vhost that is given does the same; if it comes from a
+	variable or a URI, what is left out makes the exit code 3. But files that would also change users or global parameters
+	are then refused: choose with this option or *--all-vhosts*.
+
+*--all-vhosts*
+	@help.
 
 *--prune*
 	Delete objects that are missing from the files. A kind of object is pruned only if the files have a list for it: a
 	file without _queues_ deletes no queue. In the vhosts listed under _vhosts_, all those kinds are pruned, so
 	_queues = []_ deletes all queues there. In any other vhost, a kind is pruned only if the files define an object of
 	that kind in that vhost. Vhost patterns do not count. Queues with _auto\_delete_ or _x-expires_ come and go with
-	their clients, and are never pruned. Neither are operator policies that the user cannot delete.
+	their clients, and are never pruned. Neither are operator policies that the user cannot delete. A queue with
+	consumers, and an exchange that such a temporary queue is bound to, need *--accept in-use*.
 
 *--prune-cluster*
 	@help. A vhost that is protected from deletion stays. The user who is logged in is never deleted, and
@@ -234,8 +248,11 @@ _FILE_
 	passwords.
 
 *--only-vhost* _VHOST_
-	@help. The file has the permissions in these vhosts, and *apply --prune* of it reaches no others. *--vhost* does not
-	limit the export.
+	@help. The file has the permissions in these vhosts, and *apply --prune* of it reaches no others. A vhost that is
+	given does the same.
+
+*--all-vhosts*
+	@help.
 
 *--password-hashes*
 	@help. Keep such a file secret: a hash is quick to test against guesses.
@@ -257,7 +274,7 @@ Compares two sets of definitions, and shows what only one has, and which values 
 
 An object that exists on only one side is a difference. A field that a file leaves out takes the default for a new
 object: a user has no tags, and a queue has the type that *FILES* describes. Such a queue also matches a classic
-queue of a cluster, unless the file gives its vhost another default. A password is compared only if both sides have one.
+queue of a cluster, unless the file gives its vhost another default. A password that a file leaves out matches any of a cluster.
 
 _BEFORE_, _AFTER_
 	A file, or a context of the configuration file.
@@ -287,8 +304,8 @@ without a default queue type in the backup gets classic, whatever the default of
 
 Restore compares how each queue and exchange behaved on the old version with how it will behave on the new one. For
 example, a policy that does nothing but mirroring is left out, so a lower-priority policy with a length limit may take
-over. Such a difference needs *--accept*. The default delivery limit and the priority levels of quorum queues are
-shown, but do not need *--accept*.
+over. Such a difference needs *--accept*. So does the default delivery limit of quorum queues, where no dead-letter
+exchange takes what it drops. Their priority levels are only shown.
 
 If the cluster has vhosts, exchanges or queues that are not in the backup, nothing is changed. If a restore was
 interrupted, run the same command again. The user who is logged in keeps the password set on the new cluster.
@@ -299,6 +316,9 @@ interrupted, run the same command again. The user who is logged in keeps the pas
 	of such definitions.
 
 *--accept* _KEY_
+	@help.
+
+*--all-vhosts*
 	@help.
 
 ## schema

@@ -106,7 +106,7 @@ loop. A disaster delivers these too.
 *plan* shows what is covered and what would change. *setup* shows the same, and then copies vhosts, their users, exchanges,
 queues, bindings and policies to the standby. It stores the users' permissions for a switch, and links the sites. It succeeds
 once a probe has passed through every link in both directions. A cluster without a name gets its current one for good. That
-restarts its own federation links, so *setup* asks first if they may have a backlog.
+restarts its own federation links, so *setup* needs *--accept links* if they may have a backlog.
 
 Run *setup* again after each change of definitions, or from cron. Before it deletes anything at the standby or revokes a
 permission there, it asks; without a terminal it then needs *--yes*. A vhost that has clients does not become a standby. To

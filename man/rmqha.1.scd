@@ -137,16 +137,17 @@ answer narrower questions:
 # OPTIONS
 
 These options can be given before or after the command. Write durations with a unit: 250ms, 3s, 5m, 2h, 1d.
-Write sizes in bytes or with a unit: 512, 64KiB, 10MB. If an option is given twice, the last one wins, with a
-warning, unless it can be repeated.
+Write sizes in bytes or with a unit: 512, 64KiB, 10MB.
 
-An option on the command line that has no effect on the command, or none beside its other options, gets a warning. The
-command still runs. Variables and contexts are shared by all commands, and get no such warning.
+Doubtful input is refused with exit code 64, before any request:
 
-An empty value, as an unset shell variable gives it, is refused or gets a warning, unless the option's help says what ""
-means. The same goes for _KEY=_ without a value; an empty _dead-letter-exchange_ is the default exchange. An empty
-environment variable counts as not set. A command that changes or exports more than the vhost of *--vhost* warns too, if
-you typed that option.
+- an empty value, as an unset shell variable gives it, unless the option's help says what "" means. The same goes for
+  _KEY=_ without a value; an empty _dead-letter-exchange_ is the default exchange
+- two different values for *--context*, *--config*, *--vhost*, or an option of the command that takes one. Of the other
+  options on this page, the last value counts
+- in a command that changes something, a word that looks like one more value of the option before it, as in _-H a=1 b=2_
+- an option that has no effect, if it could have narrowed a change or made it safer. Any other gets a warning. Variables
+  and contexts are shared by all commands, and are not checked for this
 
 Harmless synonyms from other tools work too, such as *ls*, *describe*, *queue create*, *--json* and *-o json*. For other
 commands of rabbitmqctl, rabbitmqadmin, kubectl and gh, and for all that delete, rmqha names its own. Use its own in scripts.
@@ -331,7 +332,7 @@ commands of rabbitmqctl, rabbitmqadmin, kubectl and gh, and for all that delete,
 	start and stop local clusters. See *PREVIEWS*.
 
 *-y*, *--yes*
-	@help.
+	@help. It agrees to what the command is for, and to no other loss: see *OVERRIDING SAFETY CHECKS*.
 
 # OUTPUT
 
@@ -385,10 +386,12 @@ are included, so their positions never change.
 
 # PREVIEWS
 
-There are several ways to see what would happen without changing anything:
+There are several ways to see what would happen. None of them changes anything, takes a message from a queue, or runs a
+command that a set-up file names:
 
 *--dry-run*
-	Add it to the command that you are about to run. The command shows what it would do.
+	Add it to the command that you are about to run. The command shows what it would do, and does not exit with 0 if
+	it would be refused.
 
 *setup plan*, *policy plan*
 	Compare files with the cluster, and show what *apply* would change. They exit with 1 if there is something to
@@ -407,14 +410,19 @@ There are several ways to see what would happen without changing anything:
 
 # OVERRIDING SAFETY CHECKS
 
-Commands refuse changes that could lose data or make queues unavailable. *--yes* only answers questions; it does not
-override a refusal. These options do:
+A question names the cluster, and *--yes* answers it. That agrees to what the command is for: the messages of a queue that
+you delete, or those above a limit that you set. Any other loss that rmqha foresees is refused with exit code 1, also if no
+message waits just now. After you have answered at a terminal, rmqha checks again. For a loss that shows only at a later
+step of a running command, your answer at the terminal is enough.
+
+These options override a refusal. Apart from *--allow-unknown*, a command that changes the cluster ignores them in a
+configuration file.
 
 [[ *Option*
 :[ *Commands*
 :< *What it allows*
 |  *--accept* _KEY_
-:  queue declare, delete, purge, move, copy, retry, inspect, dump, load, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup set, delete, plan, apply, restore; site plan, setup, status, switch, rejoin; cluster upgrade-check, rolling-upgrade; failover drill; bench stress
+:  Each command that can lose something, and its plan or check
 :  Override one safety check. The refusal shows its key.
 |  *--allow-unknown*
 :  policy set, plan, apply; setup set, plan, apply, diff; queue declare
@@ -442,7 +450,7 @@ override a refusal. These options do:
 :  With *--disaster*, give the active site up even if it answers.
 |  *--force*
 :  client close
-:  Close a connection although that loses messages, as in its exclusive or auto-delete queues.
+:  The same as *--accept* with all its keys.
 |  *--force-boot*
 :  failover recover
 :  Start a cluster without the node that stopped last. Later changes are lost.
@@ -454,8 +462,7 @@ override a refusal. These options do:
 
 A key may also be the name of a policy key or an argument, such as _max-length_ or _x-delivery-limit_, whose effect
 would change or drop messages; the type of an exchange or queue that rmqha does not know; or _policy-tie_, for
-policies that tie. For upgrades, a key can also name a plugin, file or release. For any other word, rmqha
-prints a warning; *site status*, *switch*, *rejoin*, *failover drill* and *bench stress* refuse it. Several keys can be separated by commas.
+policies that tie. For upgrades, a key can also name a plugin, file or release. Any other word is refused. Several keys can be separated by commas.
 
 _alternate-exchange_
 	Unroutable messages would go elsewhere, or nowhere.
@@ -484,6 +491,9 @@ _consumers_
 _damaged_
 	*queue load*: load the intact part of a damaged dump.
 
+_data-directory_
+	A node may not start again with the data that it has now.
+
 _dead-letters_
 	Dead letters would go elsewhere, or nowhere.
 
@@ -495,7 +505,10 @@ _default-exchange_
 
 _delay-queue_
 	*queue retry*: send a message back to the delay queue in which it expired. *queue load*: load the dump of a
-	delay queue into a queue without a message TTL. *queue migrate*: let messages begin a delay of more than an hour again.
+	delay queue into a queue without a message TTL. *queue migrate*, *move*: let messages begin a delay of more than an hour again.
+
+_delayed-messages_
+	Messages that wait in a delayed exchange would be lost.
 
 _delayed-retry_
 	Messages that are read and stay in the queue would be withheld from its consumers for more than 10 seconds, by
@@ -517,22 +530,31 @@ _exclusive-consumer_
 	A consumer wants the queue for itself, which quorum queues do not enforce.
 
 _exclusive-queues_
-	A fault would delete exclusive queues that hold messages. See *OTHER CLIENTS' MESSAGES*.
+	A step would delete exclusive queues that hold messages. See *OTHER CLIENTS' MESSAGES*.
 
 _federation_
 	A queue or exchange would begin or cease to be federated.
 
+_foreign-messages_
+	*bench*: the load would consume and discard the messages of other publishers.
+
 _global-prefetch_
 	A consumer uses a prefetch limit for its whole channel, which quorum queues refuse.
+
+_in-use_
+	*setup apply --prune*: delete a queue that has consumers, or an exchange that a client's temporary queue is bound to.
 
 _interrupted_
 	An earlier migration has not finished.
 
 _links_
-	Shovels or federation links would not follow to the new place.
+	Shovels or federation links would lose messages, or would not follow to the new place.
 
 _lost-data_
 	*site setup*: an empty active site is meant, although the standby has messages.
+
+_lost-queues_
+	A step of *failover recover*, *cluster join*, *form* or *forget* would lose queues or their messages.
 
 _max-priority_
 	Messages would have other priorities.
@@ -592,10 +614,10 @@ _transient_
 	Transient queues keep their messages behind, or get no copies at a standby.
 
 _transient-messages_
-	A fault would lose messages that are not persistent, or those of a queue that is not durable.
+	A step would lose messages that are not persistent, or those of a queue that is not durable.
 
 _unchecked-queues_
-	It is not known what a fault would lose, because some queues cannot be seen.
+	It is not known what would be lost, because some queues cannot be seen.
 
 _unconfirmed-messages_
 	A kill could lose persistent messages that a classic queue has not written to disk yet.
@@ -610,18 +632,22 @@ _unreadable-messages_
 	Some messages cannot be read, and are left out of the dump.
 
 _unroutable-messages_
-	What is published to a classic queue during a fault of its node would be dropped unnoticed.
+	What is published to a classic queue while its node is down would be dropped unnoticed.
 
 _unsaved-messages_
 	Read the queue although no safety copy can be written.
 
 _unsynchronised-mirrors_
-	A fault could promote a mirror that lacks messages.
+	A step could promote a mirror that lacks messages.
+
+_user-id_
+	Moved messages would lose the user-id of another user, which takes the tag _impersonator_ to keep.
 
 # OTHER CLIENTS' MESSAGES
 
-Before each step that stops a node or disconnects clients, rmqha checks what that costs, and warns of each queue that
-would be deleted or lose messages. *rmqha failover can-stop* gives the same answer for a clean stop, and changes nothing.
+Before each step that stops a node or disconnects clients, rmqha checks what that costs, and names each queue that would
+be deleted or lose messages. A loss needs *--accept* with its key. *rmqha failover can-stop* gives the same answer for a
+clean stop, and changes nothing.
 
 [[ *What is lost*
 :[ *By*
@@ -656,22 +682,10 @@ because its repair can take that. A queue that is empty, or only unavailable for
 without confirms is sending when its connection ends can always be lost, and is not counted. Nor is what a consumer without
 acknowledgements has not processed by then; rmqha warns of such a consumer.
 
-What happens then depends on the command:
-
-*failover drill*, *bench stress*
-	Choose a node where the fault costs nothing. If there is none, they need *--accept* with the key.
-
-*cluster drain*, *rolling-restart*, *rolling-upgrade*, *forget*; *failover recover*
-	Ask, and *--yes* answers. They ask again before a later step that costs more than was announced.
-
-*setup delete user*, *setup apply*, *cluster secure*, *site switch*, *site rejoin*
-	Add the losses of the connections that they close to their question.
-
-*client close*
-	Needs *--force*.
-
-*cluster kill*, *pause*, *stop*, *restart*
-	Only warn: they are meant to break a local cluster.
+Messages that consumers are taking get time to go: rmqha waits while their number falls, for up to 5 minutes. A rolling
+restart checks all its nodes before it stops the first. *failover drill* and *bench stress* choose a node where the fault
+costs nothing, if there is one. *cluster kill*, *pause*, *stop* and *restart* only name the losses: they are meant to break
+a local cluster.
 
 *drill*, *stress*, *drain*, *close* and the rolling commands list the losses at the end, and in JSON under _losses_.
 
@@ -740,7 +754,8 @@ configuration file.
 The variable for an option is *RMQHA\_* followed by the option's name in capitals. If the option belongs to one
 command, the name of the command comes first: *RMQHA\_VHOST*, *RMQHA\_PUBLISH\_WINDOW*, *RMQHA\_QUEUE\_DECLARE\_TYPE*.
 A switch is _true_ or _false_. Options that can be repeated take several values, one per line, or separated by spaces
-on a single line. A variable that looks like a misspelt option is ignored, with a warning.
+on a single line. An empty variable counts as not set, but is refused if it would have chosen the cluster or narrowed a
+change. A variable that looks like a misspelt option stops a change that it would have applied to; else it gets a warning.
 
 The configuration file is TOML. Its keys are the option names, with underscores. An unknown key is an error. A
 context is a named cluster:
@@ -786,7 +801,8 @@ color = "never"                         # format, color, quiet, verbose
 warning level, the second the critical level. Their variables are *RMQHA\_THRESHOLDS\_QUEUE\_BACKLOG\_MAX* and
 so on.
 
-*--dry-run*, *--yes* and *--wait-for-broker* cannot be set in a file.
+*--dry-run*, *--yes* and *--wait-for-broker* cannot be set in a file, and neither can consent to a loss: see *OVERRIDING
+SAFETY CHECKS*.
 
 Commands use the context named by *--context* or *RMQHA\_CONTEXT*. Otherwise they use _current_ from the file or,
 failing that, the newest local cluster (see *rmqha-cluster*(1)). Nodes given as flags or variables need no context,
@@ -795,19 +811,24 @@ and do not get the login of the current one: a note says so. To use that login, 
 A path that begins with _~/_ is in the home directory. Other relative paths start from the directory of the
 configuration file.
 
-## Contexts for some vhosts
+## Limits to vhosts
 
-*only\_vhost = ["shop"]* in a context, or *RMQHA\_ONLY\_VHOST*, is the default of *--only-vhost*. A command that has *--all-vhosts*
-still works in one vhost unless that is given. The first vhost is also the default of *--vhost*. A vhost, queue or user that you
-name may be outside the list. *queue rebalance*, *setup restore* and *cluster secure* cannot be limited, and exit with 77. Backups,
-bundles and the commands for nodes cover the whole cluster.
+A vhost that is given by *--vhost*, *RMQHA\_VHOST* or a URI in a flag or variable limits every change and export. *client close*,
+*setup apply*, *policy apply* and *setup export* keep to it, unless *--only-vhost* names others or *--all-vhosts* lifts the
+limit. *queue rebalance*, *setup restore*, *cluster secure*, and the deletion of a user or of another vhost cannot keep to it,
+and need *--all-vhosts* then. For *monitor*, backups and the commands for nodes, it is only where rmqha logs in. So is the
+key _vhost_ of a context, for all commands that span vhosts.
+
+*only\_vhost = ["shop"]* in a context, or *RMQHA\_ONLY\_VHOST*, is a fence: a command that would change another vhost, a user, or
+the nodes exits with 77, and so does one that sets a shovel or upstream to another vhost. No option or variable lifts the fence of a context. It is also the default of *--only-vhost*, and its
+first vhost that of *--vhost*. Commands that only read may go beyond it; backups and bundles cover the whole cluster.
 
 ## Read-only contexts
 
 With *read\_only = true* in a context, a command that would change its cluster, take or publish messages, or change its hosts
 exits with 77 before its first request, also with *--yes*. That includes *consume*, *queue inspect*, *queue dump* and
 *--end-to-end*, and a context that is named by *--to-context*, *--active* or *--standby*. Commands that only read or write
-files work, and so do dry runs, but these do not count the matches of *--where*. *site status* sends no probes.
+files work, and so do dry runs. *site status* sends no probes.
 
 *RMQHA\_READ\_ONLY*=true does the same with any context or nodes; nothing lifts the key. It guards against mistakes
 only: nodes that are given with *--node* do not use the context. For a limit that holds, use a user with fewer rights.
@@ -1153,10 +1174,10 @@ _~/.local/state/rmqha/_
 	commands also exit with 1 if they refuse a change as unsafe, or if you decline.
 
 *3*
-	Partial success, such as a health report without the queues of one vhost; each failure is listed.
+	Partial success, such as a health report without the queues of one vhost; standard error says what is missing.
 
 *64*
-	Wrong usage, such as an unknown option. Also: confirmation is needed, but there is no terminal and no *--yes*.
+	Wrong usage, such as an unknown option, or doubtful input. Also: confirmation is needed, but there is no terminal and no *--yes*.
 
 *65*
 	Invalid input, such as a malformed or missing file given to *policy plan*.
@@ -1177,7 +1198,7 @@ _~/.local/state/rmqha/_
 	The other side does not speak the protocol, as when *--tls* is used on a port without TLS.
 
 *77*
-	Access denied: wrong login or missing permission.
+	Access denied: wrong login, missing permission, or a context that does not allow the change.
 
 *78*
 	Invalid configuration, such as an unknown key in the file.
