@@ -157,7 +157,8 @@ TEST_CASE("a state between two policy changes is compared too", "[setup]")
                Catch::StartsWith("while the policies are being applied"));
 }
 
-TEST_CASE("a restore objects to a policy that takes over from one for mirroring", "[setup]")
+TEST_CASE("a restore objects to the default delivery limit, and to a policy that takes over from one for mirroring",
+          "[setup]")
 {
     std::string const mirrored = R"(
 queues = [{ name = "jobs", type = "classic", arguments = { x-max-priority = 9 } }, { name = "q", type = "quorum" }]
@@ -169,12 +170,14 @@ definition = { ha-mode = "all" }
 )";
     bool const quorum = GENERATE(false, true);
     auto const ordinary = restored_on_4(mirrored, quorum);
-    CHECK(ordinary.objections.empty());
-    CHECK_THAT(keys_in(ordinary.differences), Catch::VectorContains(std::string("loss q delivery-limit")));
+    auto expected = keys_in(ordinary.objections);
+    CHECK(expected ==
+          (quorum ? Lines{"loss jobs delivery-limit", "loss q delivery-limit"} : Lines{"loss q delivery-limit"}));
+    expected.insert(std::prev(expected.end()), "loss jobs max-length");
     CHECK(keys_in(restored_on_4(mirrored +
                                     "[[policies]]\nname = \"cap\"\npattern = \"\"\ndefinition = { max-length = 100 }",
                                 quorum)
-                      .objections) == Lines{"loss jobs max-length"});
+                      .objections) == expected);
 }
 
 TEST_CASE("a binding whose types are not known is not restored unasked", "[setup]")

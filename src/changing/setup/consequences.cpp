@@ -325,6 +325,9 @@ void add_translation(Consequences& consequences, ClusterState const& backup, Clu
                                              backup.version);
                 }
                 consequences.objections.push_back(one);
+            } else if (one.impact == Impact::loss && one.key == "delivery-limit") {
+                one.remedy = "Quorum queues have this limit by default; a policy can raise it afterwards.";
+                consequences.objections.push_back(one);
             }
             consequences.differences.push_back(std::move(one));
         }

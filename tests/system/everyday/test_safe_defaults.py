@@ -35,7 +35,8 @@ def test_mirrored_queues_lose_their_replicas_only_with_consent(cluster, vhost, t
         assert "--accept replication" in cluster.rmqha("setup", command, file, "--yes", exits=1).flat
     assert vhost.queue_types() == {}
     cluster.rmqha("setup restore", file, "--accept", "replication", "--dry-run")
-    cluster.rmqha("setup restore", file, "--quorum")
+    assert "--accept delivery-limit" in cluster.rmqha("setup restore", file, "--quorum", exits=1).flat
+    cluster.rmqha("setup restore", file, "--quorum", "--accept", "delivery-limit")
     assert vhost.queue_types() == {"orders": "quorum"}
 
 
