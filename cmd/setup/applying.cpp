@@ -1,5 +1,6 @@
 #include "cmd/setup/applying.hpp"
 
+#include "cmd/cli/scope.hpp"
 #include "cmd/page/setup.hpp"
 #include "cmd/page/setup_answer.hpp"
 
@@ -8,6 +9,7 @@
 #include "policy/requests.hpp"
 #include "safety/observation.hpp"
 #include "setup/pending.hpp"
+#include "setup/reach.hpp"
 #include "setup/tenant.hpp"
 
 #include <fmt/format.h>
@@ -113,6 +115,9 @@ ExitCode show_run(Context& context, SetupRun const& run)
 ExitStatus apply_run(Context& context, session::Management& api, SetupRun run)
 {
     auto const& compared = run.compared;
+    for (auto const& vhost : setup::linked_vhosts(compared.plan, flow::addresses_of(context.settings().nodes))) {
+        require_within_fence(context, vhost);
+    }
     bool is_first = true;
     auto const plan = [&] {
         return std::exchange(is_first, false) ? plan_of(context, compared)

@@ -7,6 +7,7 @@
 #include "setup/counts.hpp"
 #include "setup/password.hpp"
 #include "setup/pending.hpp"
+#include "setup/reach.hpp"
 #include "setup/replication.hpp"
 #include "setup/tenant.hpp"
 #include "setup/topologies.hpp"
@@ -253,6 +254,9 @@ SetupComparison compare_with_cluster(session::Session& session, session::Managem
         auto const losses = flow::link_losses(session, api, vhost, links);
         compared.consequences.differences.append_range(losses);
         compared.consequences.objections.append_range(topology::objections_among(losses));
+    }
+    if (options.prune || options.prune_cluster) {
+        add_objections(compared, pruned_in_use(compared.plan, actual.setup));
     }
     add_objections(compared, lost_replication(compared.plan, compared.desired.policies.policies, actual.version));
     return compared;

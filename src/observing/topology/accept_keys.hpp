@@ -32,6 +32,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "federation",
                                                                        "foreign-messages",
                                                                        "global-prefetch",
+                                                                       "in-use",
                                                                        "interrupted",
                                                                        "links",
                                                                        "lost-data",

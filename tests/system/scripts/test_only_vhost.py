@@ -52,6 +52,8 @@ def test_commands_that_change(cluster, vhost, other, limited):
     limited("setup apply - --to-vhost", other.name, stdin="queues = []", exits=77)
     limited("setup delete vhost --yes", other.name, exits=77)
     limited("setup set user rmqha tags=", exits=77)
+    limited(f"setup set shovel s src-uri=amqp:///{other.path} src-queue=deep dest-uri=amqp:///{vhost.path} dest-queue=q",
+            exits=77)
     limited("queue purge deep --yes", env=os.environ | {"RMQHA_ONLY_VHOST": other.name}, exits=77)
     other.client.subscribe("deep", 1)
     wait_until("its consumer is listed", lambda: other.name in limited("client list --queue deep --vhost", other.name).out)
