@@ -1,8 +1,12 @@
 #include "topology/policy_change.hpp"
 
 #include "base/error.hpp"
+#include "base/json.hpp"
 #include "base/units.hpp"
+#include "topology/pitfalls.hpp"
 #include "topology/stream_age.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
@@ -197,13 +201,38 @@ private:
     PolicyEffects m_effects;
 };
 
+/// The first queue and exchange that the policy points to an exchange that does not exist.
+std::vector<Difference> missing_targets(Topology const& topology, policy::Change const& change,
+                                        std::vector<Difference> const& differences)
+{
+    std::vector<Difference> found;
+    for (auto const* const key : {"dead-letter-exchange", "alternate-exchange"}) {
+        auto const affected = std::ranges::find_if(
+            differences, [&](Difference const& one) { return one.key == key && is_stated_by({change}, one); });
+        if (affected == differences.end()) {
+            continue;
+        }
+        auto const value = base::parsed_json<nlohmann::json>(change.after.definition.at(key));
+        auto const name = value.is_string() ? value.get<std::string>() : "";
+        if (!name.empty() && !name.starts_with("amq.") &&
+            !std::ranges::contains(topology.exchanges, name, &Exchange::name)) {
+            found.push_back(missing_exchange(affected->object, name, topology.vhost));
+        }
+    }
+    return found;
+}
+
 } // namespace
 
 PolicyEffects effects_of(Topology const& topology, std::vector<policy::Change> changes,
                          policy::Checkpoint const& checkpoint)
 {
     std::erase_if(changes, [&](policy::Change const& one) { return policy::subject(one).vhost != topology.vhost; });
-    return changes.empty() ? PolicyEffects{} : PolicyWalk(topology, changes, checkpoint).effects();
+    auto effects = changes.empty() ? PolicyEffects{} : PolicyWalk(topology, changes, checkpoint).effects();
+    for (auto const& change : changes) {
+        effects.differences.append_range(missing_targets(topology, change, effects.differences));
+    }
+    return effects;
 }
 
 bool is_stated_by(std::vector<policy::Change> const& changes, Difference const& difference)
