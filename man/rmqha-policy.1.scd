@@ -408,7 +408,7 @@ Show which queues would change, and how:
 
 Limit all queues of the vhost to 1 GB, whatever their policies say:
 
-	*rmqha policy set cap '' max-length-bytes=1000000000 --operator*
+	*rmqha policy set cap '.\*' max-length-bytes=1000000000 --operator*
 
 # SEE ALSO
 

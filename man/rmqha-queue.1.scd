@@ -41,7 +41,7 @@ With *--dry-run*, all of them show what they would do.
 
 *status*, *delete*, *purge*, *sync*, *repair* and *migrate* take one or more _QUEUE_ names, or *--pattern*, a regular
 expression as in policies. It may match any part of a name: use ^ and $ to match the whole name. *delete* and *purge*
-refuse a pattern that has neither.
+refuse a pattern that has neither, or nothing else; for all queues, write _^.\*_.
 
 # COMMANDS
 

@@ -116,7 +116,7 @@ std::vector<std::string> set_command(policy::Policy const& policy)
                                    "policy",
                                    "set",
                                    policy.name,
-                                   policy.pattern,
+                                   policy.pattern.empty() ? ".*" : policy.pattern,
                                    "--definition",
                                    definition,
                                    "--apply-to",

@@ -332,7 +332,7 @@ void add_policy_set(Command policy)
     auto const sub = policy.add_command("set", "Create or replace a policy, or change single keys of it");
     sub.add_text("name", options->name, "NAME", "name of the policy").required();
     sub.add_text("pattern", options->pattern, "PATTERN",
-                 "regular expression for queue names; it may match any part of a name, and \"\" matches all");
+                 "regular expression for queue names; it may match any part of a name, and '.*' matches all");
     sub.add_text("key", options->keys, "KEY=VALUE", "keys of the definition, KEY=VALUE: max-length=1000");
     sub.add_text("--definition", options->definition, "JSON",
                  "the definition as a JSON object; KEY=VALUE arguments are added to it");
@@ -361,7 +361,7 @@ void add_policy_set(Command policy)
         {{"rmqha policy set limit '^orders\\.' max-length=100000 overflow=reject-publish --dry-run",
           "show which queues would change, and how"},
          {"rmqha policy set limit --add message-ttl=1h --drop overflow", "change two keys, and keep the rest"},
-         {"rmqha policy set cap '' max-length-bytes=1000000000 --operator",
+         {"rmqha policy set cap '.*' max-length-bytes=1000000000 --operator",
           "limit all queues of the vhost to 1 GB, whatever their policies say"}});
     sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, set, options);
     add_delete(policy);

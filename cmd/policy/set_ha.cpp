@@ -86,7 +86,7 @@ void add_policy_set_ha(Command policy)
     auto const sub = policy.add_command("set-ha", "Mirror classic queues, up to RabbitMQ 3.13");
     sub.add_text("name", options->name, "NAME", "name of the policy").required();
     sub.add_text("pattern", options->pattern, "PATTERN",
-                 "regular expression for queue names; it may match any part of a name, and \"\" matches all")
+                 "regular expression for queue names; it may match any part of a name, and '.*' matches all")
         .required();
     sub.add_choice("--mode", mirroring.mode, {"all", "exactly", "nodes"},
                    "mirror to all nodes, to a number of nodes, or to named nodes")
@@ -109,7 +109,7 @@ void add_policy_set_ha(Command policy)
     add_accept(sub);
     sub.set_examples({{"rmqha policy set-ha ha '^ha\\.' --mode exactly --params 2",
                        "keep two replicas of each queue whose name begins with ha."},
-                      {"rmqha policy set-ha ha '' --mode all --dry-run", "show which queues would be mirrored"}});
+                      {"rmqha policy set-ha ha '.*' --mode all --dry-run", "show which queues would be mirrored"}});
     sub.set_action({needs::k_api_and_amqp, Effect::changes, Scope::vhost}, set_ha, options);
 }
 

@@ -8,7 +8,7 @@ void add_queue_choice(Command sub, queues::Choice& choice, std::string const& al
     auto const names = sub.add_text("queue", choice.names, "QUEUE", "name of a queue; repeat for more");
     auto const pattern =
         sub.add_text("--pattern", choice.pattern, "PATTERN",
-                     "select all queues whose name matches this regular expression, anywhere in the name")
+                     "select all queues whose name matches this regular expression; anchor it with ^ or $")
             .excludes(names);
     if (!all_help.empty()) {
         sub.add_flag("--all", choice.all, all_help).excludes(names).excludes(pattern);

@@ -188,9 +188,9 @@ def remove(lab, count, kind="classic"):
     with lab.vhost("shop", count, kind):
         plain = [seconds(by_hand, path) for path in ("/contents", "")]
     with lab.vhost("shop", count, kind) as vhost:
-        yield Row(f"queue purge --pattern, {kind}", plain[0], seconds(vhost.rmqha, "queue purge --pattern ^ --yes"))
+        yield Row(f"queue purge --pattern, {kind}", plain[0], seconds(vhost.rmqha, "queue purge --pattern ^.* --yes"))
         check(vhost, count, kind, 0)
-        yield Row(f"queue delete --pattern, {kind}", plain[1], seconds(vhost.rmqha, "queue delete --pattern ^ --yes"))
+        yield Row(f"queue delete --pattern, {kind}", plain[1], seconds(vhost.rmqha, "queue delete --pattern ^.* --yes"))
         check(vhost, 0, kind)
 
 

@@ -1,2 +1,2 @@
 64
-policy set short '' message-ttl=60x
+policy set short '.*' message-ttl=60x

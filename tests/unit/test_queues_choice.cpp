@@ -6,11 +6,11 @@ using namespace rmqha;
 
 TEST_CASE("each alternative of a pattern that removes queues has an anchor", "[queues]")
 {
-    for (auto const* const pattern : {"", "^", "^test", "[.]tmp$", "^(a|b)", "^a|b$", "(^a|^b)", "^[|]"}) {
+    for (auto const* const pattern : {"", "^.*", "^test", "[.]tmp$", "^(a|b)", "^a|b$", "(^a|^b)", "^[|]"}) {
         CAPTURE(pattern);
         CHECK_NOTHROW(queues::require_anchored(pattern));
     }
-    for (auto const* const pattern : {"test*", ".*", "^a|b", "a|^b", "^a|", "[^a]", R"(a\$)", "[]^]"}) {
+    for (auto const* const pattern : {"test*", ".*", "^", "$", "^a|b", "a|^b", "^a|", "[^a]", R"(a\$)", "[]^]"}) {
         CAPTURE(pattern);
         CHECK_THROWS_AS(queues::require_anchored(pattern), base::Error);
     }

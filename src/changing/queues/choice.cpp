@@ -27,6 +27,11 @@ void check_queue_choice(Choice const& choice)
 
 void require_anchored(std::string const& pattern)
 {
+    constexpr auto* k_all = "For all queues, write --pattern '^.*'.";
+    if (pattern == "^" || pattern == "$") {
+        throw base::Error(base::ExitCode::usage, fmt::format("--pattern '{}' matches every name", pattern),
+                          fmt::format("If it comes from a variable, check that the variable is set. {}", k_all));
+    }
     bool is_anchored = pattern.empty(); // the alternative so far
     int depth = 0;
     for (std::size_t at = 0; at < pattern.size(); ++at) {
@@ -45,13 +50,19 @@ void require_anchored(std::string const& pattern)
     if (is_anchored) {
         return;
     }
-    auto core = pattern.substr(0, pattern.ends_with(".*") ? pattern.size() - 2 : pattern.find_last_not_of('*') + 1);
-    core = core.contains('|') ? "(" + core + ")" : core;
+    if (pattern.contains('|')) {
+        throw base::Error(base::ExitCode::usage,
+                          fmt::format("--pattern {}: an alternative without ^ or $ matches anywhere in a name",
+                                      base::shell_word(pattern)),
+                          "Anchor each of them, as in '^a|^b'.");
+    }
+    auto const core =
+        pattern.substr(0, pattern.ends_with(".*") ? pattern.size() - 2 : pattern.find_last_not_of('*') + 1);
     throw base::Error(
         base::ExitCode::usage,
         fmt::format("--pattern {}: without ^ or $, it matches anywhere in a name", base::shell_word(pattern)),
         core.empty() || core == "."
-            ? "For all queues, write --pattern '^'."
+            ? k_all
             : fmt::format(
                   "It is a regular expression. For names that begin so, write {}; for names that contain it, {}.",
                   base::shell_word("^" + core), base::shell_word("^.*" + core)));

@@ -179,12 +179,12 @@ TEST_CASE("a change of policies tells what it does to messages, also in between,
 TEST_CASE("what the broker has against a policy is told in words", "[live]")
 {
     Policies policies;
-    auto const answer = policies.run({"set", "x", "", "of-no-plugin=1", "--allow-unknown"});
+    auto const answer = policies.run({"set", "x", ".*", "of-no-plugin=1", "--allow-unknown"});
     CHECK(answer.status == 65);
     CHECK_THAT(answer.errors,
                Catch::Contains("refused by the broker: this broker does not support the key of-no-plugin"));
     auto const nowhere = test::run_rmqha(
-        {"--context", policies.cluster.name(), "--vhost", "nowhere", "policy", "set", "x", "", "max-length=1"});
+        {"--context", policies.cluster.name(), "--vhost", "nowhere", "policy", "set", "x", ".*", "max-length=1"});
     CHECK(nowhere.status == 1);
     CHECK_THAT(nowhere.errors, Catch::Contains("no such vhost \"nowhere\""));
 }
@@ -237,9 +237,9 @@ TEST_CASE("explain tells the winner, the losers and why, and lint what is not me
     policies.declare("orders", "quorum");
     for (auto const& arguments : std::vector<std::vector<std::string>>{
              {"set", "limit", "^ord", "max-length=50", "queue-version=2", "--priority", "9"},
-             {"set", "rest", "", "expires=3600000"},
-             {"set", "log", "", "max-age=7D", "--priority", "20"},
-             {"set", "cap", "", "max-length=5", "--operator"}}) {
+             {"set", "rest", ".*", "expires=3600000"},
+             {"set", "log", ".*", "max-age=7D", "--priority", "20"},
+             {"set", "cap", ".*", "max-length=5", "--operator"}}) {
         REQUIRE(policies.run(arguments).status == 0);
     }
     auto const explained = policies.json({"explain", "orders"});
@@ -329,10 +329,10 @@ TEST_CASE("what is exported applies back to no change, also as definitions of th
     test::TemporaryFolder const folder;
     REQUIRE(policies.run({"set", "a", "^a\\.\"b", "max-length=5", "--priority", "-2", "--apply-to", "queues"}).status ==
             0);
-    REQUIRE(policies.run({"set", "a", "", "expires=3600000", "--operator"}).status == 0);
+    REQUIRE(policies.run({"set", "a", ".*", "expires=3600000", "--operator"}).status == 0);
     if (policies.cluster.version().starts_with("4.3.")) { // keys that came with it
         REQUIRE(policies
-                    .run({"set", "b", "", "consumer-disconnected-timeout=60000", "delayed-retry-type=all",
+                    .run({"set", "b", ".*", "consumer-disconnected-timeout=60000", "delayed-retry-type=all",
                           "delayed-retry-min=1000", "delayed-retry-max=2000"})
                     .status == 0);
     }
@@ -366,7 +366,8 @@ TEST_CASE("what the broker's version does not know is refused before anything is
     }
     CHECK(policies.stored().empty());
     if (policies.cluster.version().starts_with("3.8.") || policies.cluster.version().starts_with("3.10.")) {
-        auto const answer = policies.run({"set", "x", "", "max-length=1", "--apply-to", "classic_queues", "--dry-run"});
+        auto const answer =
+            policies.run({"set", "x", ".*", "max-length=1", "--apply-to", "classic_queues", "--dry-run"});
         CHECK(answer.status == 65);
         CHECK_THAT(answer.errors, Catch::Contains("requires RabbitMQ 3.12"));
     }

@@ -206,7 +206,7 @@ def test_a_conditional_deletion_takes_what_it_can(vhost):
             vhost.client.declare(f"{name}.{kind}", {"x-queue-type": kind})
         vhost.client.publish("", f"full.{kind}", b"x", {})
         vhost.client.subscribe(f"used.{kind}", 1)
-    said = vhost.rmqha("queue delete --pattern ^ --if-empty --if-unused --yes", exits=3)
+    said = vhost.rmqha("queue delete --pattern ^.* --if-empty --if-unused --yes", exits=3)
     assert (said.count("not empty"), said.count("in use")) == (2, 2)
     assert sorted(vhost.queue_types()) == ["full.classic", "full.quorum", "used.classic", "used.quorum"]
 

@@ -149,7 +149,7 @@ def test_nightly_clean_up(vhost):
     fill(vhost, "stream", 0, {"x-queue-type": "stream"})
     vhost.client.channel.queue_declare("private", exclusive=True)
     before = set(vhost.queue_types())
-    line = "queue delete --pattern ^ --only-empty --only-unused --yes"
+    line = "queue delete --pattern ^.* --only-empty --only-unused --yes"
     wait_until("the statistics have the consumers", lambda: all(
         vhost.cluster.api("GET", f"queues/{vhost.path}/used.{kind}").get("consumers") for kind in ("classic", "quorum")))
     assert {one["name"] for one in vhost.rmqha.json(line, "--dry-run")["queues"]} == {"old.classic", "old.quorum"}
@@ -160,7 +160,7 @@ def test_nightly_clean_up(vhost):
 def test_purge_a_vhost(vhost):
     fill(vhost, "a", 3)
     fill(vhost, "b", 3, QUORUM)
-    assert [vhost.rmqha.json("queue purge --pattern ^ --yes")["changed"] for _ in range(2)] == [True, False]
+    assert [vhost.rmqha.json("queue purge --pattern ^.* --yes")["changed"] for _ in range(2)] == [True, False]
     assert (vhost.client.ready("a"), vhost.client.ready("b")) == (0, 0)
 
 

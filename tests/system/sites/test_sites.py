@@ -143,7 +143,7 @@ class TestSetup:
         assert not re.search(r'(?m)^(-|delete).*"rmqha\.site', planned)
         for command in ("monitor audit", "setup export", "policy export --all-vhosts"):
             assert "rmqha.site" not in scene.rmqha("--context west " + command, exits=(0, 1, 2, 3)).out
-        assert "skipping" in scene.rmqha(f"--context west --vhost {VHOST} queue purge --pattern ^ --yes")
+        assert "skipping" in scene.rmqha(f"--context west --vhost {VHOST} queue purge --pattern ^.* --yes")
         file.write_text(f'[[policies]]\nname = "rmqha.site.links"\nvhost = "{VHOST}"\npattern = "old"\n'
                         'definition = {federation-upstream = "rmqha.site"}\n')
         scene.rmqha("--context west policy apply --yes", str(file))
