@@ -64,11 +64,15 @@ void Move::Run::check_source()
     }
     if (m_source.consumers > 0 && !m_source.is_stream() && !m_order.same_queue) {
         bool const single = m_source.behavior && m_source.behavior->single_active_consumer;
-        m_here.console.warn(single ? fmt::format("queue \"{}\" has a single active consumer, which receives all its "
-                                                 "messages",
-                                                 m_order.from)
-                                   : fmt::format("queue \"{}\" has {}, which may also receive its messages",
-                                                 m_order.from, base::counted(m_source.consumers, "other consumer")));
+        auto const text =
+            single ? fmt::format("queue \"{}\" has a single active consumer, which receives all its messages",
+                                 m_order.from)
+                   : fmt::format("queue \"{}\" has {}, which may hold some of its messages and give them back later",
+                                 m_order.from, base::counted(m_source.consumers, "other consumer"));
+        // Messages wait only if the consumers are busy with others.
+        bool const leaves_some = !m_order.count && !m_order.follow && !m_order.compared &&
+                                 (m_source.ready > 0 || last_count(m_here, m_source).unacknowledged > 0U);
+        leaves_some ? m_here.console.warn_incomplete(text) : m_here.console.warn(text);
         return;
     }
     auto const count = m_order.compared ? topology::QueueCount{} : last_count(m_here, m_source);
