@@ -162,8 +162,10 @@ Error unknown_word(CLI::App& root, std::string const& word)
         return {ExitCode::usage, fmt::format("unexpected argument \"{}\"", word),
                 fmt::format("Name the queue with -r: rmqha publish -r {} {}", queue, base::shell_word(word))};
     }
+    bool const is_load = command.get_parent() != nullptr && command.get_parent()->get_name() == "bench" &&
+                         command.get_option_no_throw("--consumers") != nullptr;
     return {ExitCode::usage, fmt::format("unexpected argument \"{}\"", word),
-            fmt::format("See \"{}\".", help_of(command))};
+            fmt::format("{}See \"{}\".", is_load ? "PerfTest's -y is --consumers here. " : "", help_of(command))};
 }
 
 // CLI11's sentence about one option, made ours: "--count: 1 required INT missing".

@@ -6,6 +6,7 @@
 #include "cmd/setup/source.hpp"
 
 #include "base/error.hpp"
+#include "base/shell.hpp"
 #include "config/credentials.hpp"
 #include "config/settings.hpp"
 #include "flow/link_backlog.hpp"
@@ -73,9 +74,11 @@ void require_within_scope(Context& context, ObjectOptions const& options, setup:
         throw base::Error(base::ExitCode::usage,
                           fmt::format(R"(vhost "{}" is given, but this changes {})", settings.vhost,
                                       vhost.empty() ? "the whole cluster" : fmt::format(R"(vhost "{}")", vhost)),
-                          kind == setup::Kind::user ? "To delete the user, add --all-vhosts. To take away only its "
-                                                      "access to this vhost, use `rmqha setup delete permission`."
-                                                    : "If that is what you mean, add --all-vhosts.");
+                          kind == setup::Kind::user
+                              ? fmt::format("To delete the user, add --all-vhosts. To take away only its access to "
+                                            "this vhost, use `rmqha setup delete permission {}`.",
+                                            base::shell_word(options.name))
+                              : "If that is what you mean, add --all-vhosts.");
     }
 }
 

@@ -71,7 +71,8 @@ Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, S
         if (error.code() != base::ExitCode::no && error.code() != base::ExitCode::data) {
             throw;
         }
-        result.problem = error.what(); // it is gone, exclusive, or delivers to another consumer only
+        // It is gone, exclusive, near its delivery limit, or delivers to another consumer only.
+        result.problem = error.hint().empty() ? error.what() : fmt::format("{}. {}", error.what(), error.hint());
         return result;
     }
     auto const& facts = scan->facts();

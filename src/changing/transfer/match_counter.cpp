@@ -1,5 +1,6 @@
 #include "transfer/match_counter.hpp"
 
+#include "base/shell.hpp"
 #include "base/units.hpp"
 #include "transfer/scan.hpp"
 
@@ -82,7 +83,9 @@ void MatchCounter::require_negated_fields(std::vector<std::string> const& queues
                 base::ExitCode::usage,
                 fmt::format("--where: no message has {}, so its negation selects all {}", name,
                             base::counted(read, "message")),
-                "Nothing was removed. Check the name with `rmqha queue inspect`; if it is right, add --literal.");
+                fmt::format(
+                    "Nothing was removed. Check the name with `rmqha queue inspect {}`; if it is right, add --literal.",
+                    base::shell_word(queues.front())));
         }
     }
 }
