@@ -259,7 +259,7 @@ void require_complete(bench::Result const& result)
 {
     if (result.met_foreign) {
         throw Error(ExitCode::no, "the run was cut short by a message of another publisher, which stays in its queue",
-                    "Omit --queue to use a temporary queue, or add --yes to consume and discard such messages.");
+                    "Omit --queue to use a temporary queue, or add --accept foreign-messages to discard them.");
     }
     if (result.late) {
         throw Error(ExitCode::timeout, "the deadline passed before the run was complete",
