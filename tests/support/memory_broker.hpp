@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -73,6 +74,7 @@ public:
     std::map<std::string, int> stale_declares; ///< by queue: so many declares still meet the one that was deleted
     std::optional<Mishap> mishap;
     std::vector<Request> requests;
+    std::function<void(std::string const& label)> before_request;
     std::recursive_mutex mutex;
 
     std::unique_ptr<http::Transport> make_transport() override;

@@ -313,6 +313,9 @@ void MemoryBroker::catch_up()
 std::optional<Mishap> MemoryBroker::begin_request(std::string const& label)
 {
     catch_up();
+    if (before_request) {
+        before_request(label);
+    }
     requests.push_back({label});
     if (!mishap || mishap->request >= requests.size()) {
         return std::nullopt;

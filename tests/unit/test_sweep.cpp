@@ -17,6 +17,7 @@
 
 #include <regex>
 #include <sstream>
+#include <utility>
 
 using namespace rmqha;
 using nlohmann::json;
@@ -361,10 +362,18 @@ TEST_CASE("sweep: a migration in place keeps all messages", "[sweep]")
     auto const* const command =
         "queue migrate q --in-place --relaxed --delivery-limit unlimited --accept default-exchange";
     sweep({.command = command, .prepare = filled("classic"), .is_true = is_migrated});
-    sweep({.command = command,
-           .prepare = filled("classic"),
-           .exits = 69,
-           .meanwhile = an_application_takes_new_messages});
+    sweep(
+        {.command = command, .prepare = filled("classic"), .exits = 1, .meanwhile = an_application_takes_new_messages});
+    auto const taken_during_the_run = [](MemoryBroker& broker) {
+        filled("classic")(broker);
+        broker.before_request = [&broker](std::string const& label) {
+            if (label.starts_with("PUT /api/policies/")) { // its first change
+                auto& queue = broker.queues["q"];
+                queue.held.append_range(std::exchange(queue.ready, {}));
+            }
+        };
+    };
+    sweep({.command = command, .prepare = taken_during_the_run, .exits = 69, .is_true = is_migrated});
     auto const lags = [](MemoryBroker& broker) {
         filled("classic")(broker);
         broker.stale_declares["q"] = 5;
