@@ -219,11 +219,10 @@ should therefore do no harm when it runs twice for the same message; with *--par
 A classic queue on another node can also miss the last acknowledgements of a run. Given several nodes, rmqha asks the
 management API until they have arrived, which it can tell only while no other consumer holds messages.
 
-*Pipes.* Messages written to a pipe are acknowledged once the reader has read them. They are also acknowledged if they
-are all in the pipe and the reader has read nothing for a second. Without *--count*, the first 10 messages are written
-one at a time: before each, rmqha checks that the reader has read the previous one and is still running. So _head_ and
-_head -n 1_ lose nothing. A reader that exits later loses what it has read but not used. If it is slow, it also loses
-up to 64 KiB that are still in the pipe. To avoid this, use *--count*, or process each message with a _COMMAND_. When
+*Pipes.* Messages written to a pipe are acknowledged once the reader has read them, however long it pauses; what it leaves
+in the pipe returns to the queue. Without *--count*, the first 10 messages are written one at a time: before each, rmqha
+checks that the reader has read the previous one and is still running. So _head_ and _head -n 1_ lose nothing. A reader
+that buffers its input loses what it has read but not used; to avoid this, process each message with a _COMMAND_. When
 rmqha ends with an error, unwritten messages return to the queue, and the last line may be incomplete.
 
 *Delivery limits.* Messages that rmqha has prefetched and not used return to the queue, and a quorum queue counts that

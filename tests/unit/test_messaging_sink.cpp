@@ -2,6 +2,7 @@
 #include "messaging/sink.hpp"
 #include "output/console.hpp"
 #include "support/catch.hpp"
+#include "support/manual_clock.hpp"
 
 #include <fcntl.h>
 #include <sys/socket.h>
@@ -142,7 +143,7 @@ TEST_CASE("what waits for the reader is not written when its channel is lost, no
     CHECK_FALSE(scene.handler.busy());
 }
 
-TEST_CASE("what a reader left in its pipe goes back; what it took, or leaves there for long, is acknowledged")
+TEST_CASE("what a reader left in its pipe goes back; what it took is acknowledged")
 {
     Scene scene;
     scene.take(11);
@@ -160,8 +161,8 @@ TEST_CASE("what a reader left in its pipe goes back; what it took, or leaves the
     CHECK(scene.advance());
     CHECK(scene.settled == 12);
     if (GENERATE(true, false)) {
-        while (scene.advance() && scene.settled == 12) { // it stays
-        }
+        CHECK(scene.read() == "mn");
+        CHECK(scene.advance());
         CHECK(scene.settled == 14);
     } else {
         scene.pipe.reader.reset();
@@ -169,6 +170,32 @@ TEST_CASE("what a reader left in its pipe goes back; what it took, or leaves the
         CHECK(scene.settled == 12);
     }
     CHECK_FALSE(scene.handler.busy());
+}
+
+TEST_CASE("nothing is acknowledged while the reader pauses, however long", "[messaging]")
+{
+    test::ManualClock clock;
+    std::size_t unwritten = 0;
+    std::size_t unread = 0;
+    messaging::SinkHandler handler({.take = [&](auto const&) { ++unwritten; },
+                                    .flush =
+                                        [&] {
+                                            unread += std::exchange(unwritten, 0);
+                                            return true;
+                                        },
+                                    .unwritten = [&] { return unwritten; },
+                                    .unread = [&] { return unread; }},
+                                   messaging::Outcome::acknowledge, clock);
+    handler.take({});
+    std::vector<messaging::Verdict> verdicts;
+    for (int hours = 0; hours < 3; ++hours) {
+        clock.advance(1h);
+        CHECK(handler.advance({}, verdicts));
+    }
+    CHECK((unread == 1 && verdicts.empty() && handler.busy()));
+    unread = 0;
+    CHECK(handler.advance({}, verdicts));
+    CHECK(verdicts.size() == 1);
 }
 
 TEST_CASE("an idle sink ends when nobody reads any more, whatever leads there")

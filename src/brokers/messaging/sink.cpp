@@ -10,7 +10,7 @@ namespace rmqha::messaging {
 namespace {
 
 constexpr auto k_look = std::chrono::milliseconds(1);     ///< again whether the reader has read: no event tells
-constexpr auto k_patience = std::chrono::seconds(1);      ///< with a reader that reads nothing
+constexpr auto k_patience = std::chrono::seconds(1);      ///< in the end, with a reader that reads nothing
 constexpr auto k_leaving = std::chrono::milliseconds(20); ///< for a reader that wants no more to be gone
 constexpr std::uint64_t k_alone = 10;                     ///< messages before several are in the pipe: head takes 10
 
@@ -51,7 +51,7 @@ void SinkHandler::write(amqp::Delivery const& delivery)
 bool SinkHandler::may_write_next()
 {
     return !one_by_one() ||
-           (m_taken.empty() && !m_unflushed && safe(true) == m_written && m_clock.now() - m_read_at >= k_leaving);
+           (m_taken.empty() && !m_unflushed && read_bytes() == m_written && m_clock.now() - m_read_at >= k_leaving);
 }
 
 bool SinkHandler::advance(std::span<pollfd const> waits, std::vector<Verdict>& verdicts)
@@ -63,7 +63,7 @@ bool SinkHandler::advance(std::span<pollfd const> waits, std::vector<Verdict>& v
     if (m_taken.empty() || !told) {
         return open;
     }
-    auto const end = safe(open);
+    auto const end = read_bytes();
     Verdict verdict{.tag = 0, .messages = 0, .outcome = m_outcome};
     for (; !m_taken.empty() && m_taken.front().end <= end; m_taken.pop_front()) {
         verdict.tag = m_taken.front().tag;
@@ -96,18 +96,15 @@ bool SinkHandler::write_out()
     return true;
 }
 
-/// Up to where what was written cannot be lost any more.
-std::uint64_t SinkHandler::safe(bool reader_stays)
+std::uint64_t SinkHandler::read_bytes()
 {
     auto const unread = m_sink.unread ? m_sink.unread() : 0;
     auto const read = m_written - std::min<std::uint64_t>(unread, m_written); // others may write there too
-    auto const now = m_clock.now();
     if (read > m_read) {
         m_read = read;
-        m_read_at = now;
+        m_read_at = m_clock.now();
     }
-    // In the end the reader may be ending as well: then only what it has read is safe.
-    return reader_stays && !m_winding_down && now - m_read_at >= k_patience ? m_written : read;
+    return read;
 }
 
 void SinkHandler::add_waits(std::vector<pollfd>& waits) const
@@ -123,7 +120,9 @@ base::TimePoint SinkHandler::wake_at() const
     if (m_unflushed || (m_taken.empty() && m_waiting.empty())) {
         return base::k_never;
     }
-    auto const look = m_clock.now() + k_look;
+    // A reader that has paused for long is looked after less often.
+    auto const now = m_clock.now();
+    auto const look = now + std::clamp<base::Duration>((now - m_read_at) / 10, k_look, 50 * k_look);
     return m_taken.empty() ? std::max(look, m_read_at + k_leaving) : look;
 }
 

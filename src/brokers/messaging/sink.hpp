@@ -20,9 +20,8 @@ struct Sink {
 };
 
 /// Writes messages out as they come. Each has its verdict, `outcome`, once it is written and, in a pipe, read: what is
-/// in there is lost when the reader goes away. One that stays but reads nothing for a while will do so later. A reader
-/// takes all it finds, also when it needs one message and then leaves, as head -n 1 does: so the first ones go into a
-/// pipe one at a time.
+/// in there is lost when the reader goes away. A reader takes all it finds, also when it needs one message and then
+/// leaves, as head -n 1 does: so the first ones go into a pipe one at a time.
 class SinkHandler final : public Handler {
 public:
     explicit SinkHandler(Sink sink, Outcome outcome = Outcome::acknowledge,
@@ -48,7 +47,7 @@ private:
     void write(amqp::Delivery const& delivery);
     bool write_out();
     void drop_waiting();
-    std::uint64_t safe(bool reader_stays);
+    std::uint64_t read_bytes();
     std::size_t unwritten() const;
 
     Sink const m_sink;

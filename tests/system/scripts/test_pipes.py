@@ -1,0 +1,14 @@
+"""Messages that pass through a pipe are in a queue, with their reader, or in a file that is named."""
+import subprocess
+
+from lab.wait import wait_until
+from system.scripts.queues import fill
+
+
+def test_what_a_failed_reader_left_in_the_pipe_stays_in_the_queue(vhost):
+    fill(vhost, "jobs", 300)
+    with subprocess.Popen(vhost.rmqha.argv("consume jobs"), stdout=subprocess.PIPE, bufsize=0) as consume:
+        assert [int(consume.stdout.readline()) for _ in range(15)] == list(range(15))
+        wait_until("the statistics show what waits in the pipe", lambda: vhost.cluster.api(
+            "GET", f"queues/{vhost.path}/jobs").get("messages") == 285)
+    wait_until("they are back", lambda: vhost.client.ready("jobs") == 285)
