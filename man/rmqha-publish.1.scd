@@ -85,6 +85,9 @@ _BODY_
 	complete and on disk when rmqha exits. If it cannot be written, no more messages are read. Cannot be combined with
 	*--no-confirm*.
 
+	If the input is a pipe, and neither this option nor *--checkpoint* is given, such messages are saved in a new file in
+	_~/.local/state/rmqha/safety-copies_, which rmqha names. Delete it when you have sent them again.
+
 *--checkpoint* _FILE_
 	@help. See *CHECKPOINTS*.
 

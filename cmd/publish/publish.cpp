@@ -44,6 +44,14 @@ void show(Context& context, messaging::Ledger const& ledger)
     }
 }
 
+bool is_piped(PublishInput const& input)
+{
+    std::error_code ignored;
+    auto const status =
+        std::filesystem::status(input.file.empty() || input.file == "-" ? "/dev/stdin" : input.file, ignored);
+    return !input.body && (is_fifo(status) || is_socket(status));
+}
+
 /// Sees what failed safe on disk; tells, and returns false, when it is not, or nobody wanted it.
 bool keep(output::Console& console, std::optional<messaging::FailedFile>& failed)
 {
@@ -53,7 +61,7 @@ bool keep(output::Console& console, std::optional<messaging::FailedFile>& failed
         }
         failed->sync();
         if (failed->added() > 0) {
-            console.note(fmt::format("{} appended to \"{}\"", base::format_count(failed->added()), failed->path()));
+            console.warn(fmt::format("{} appended to \"{}\"", base::format_count(failed->added()), failed->path()));
         }
         return true;
     } catch (base::Error const& error) {
@@ -96,10 +104,10 @@ std::optional<messaging::Checkpoint> open_checkpoint(PublishOptions const& optio
 }
 
 /// What to do about the messages that did not make it.
-std::string hint_for(PublishOptions const& options, bool kept)
+std::string hint_for(PublishOptions const& options, messaging::FailedFile const* kept)
 {
-    if (kept) {
-        return fmt::format("Send them again with: rmqha publish --ndjson --file \"{}\"", *options.failed);
+    if (kept != nullptr) {
+        return fmt::format("Send them again with: rmqha publish --ndjson --file \"{}\"", kept->path());
     }
     return options.checkpoint && !options.failed ? "Run the same command again to resume at the first failed message. "
                                                    "To skip failed messages, add --failed FILE."
@@ -163,6 +171,10 @@ base::ExitCode publish(Context& context, PublishOptions const& options)
     auto source = make_source(context, input, publishing.deadline);
     if (failed) {
         failed->refuse_as_input(source->fd());
+    } else if (publishing.confirms && !options.checkpoint && is_piped(options.input)) {
+        failed.emplace(); // what came from it is nowhere else
+    }
+    if (failed) {
         source = messaging::make_guarded_source(std::move(source), [&] { return failed->good(); });
     }
     auto& console = context.console;
@@ -222,7 +234,7 @@ base::ExitCode publish(Context& context, PublishOptions const& options)
     console.error(fmt::format("{} of {} messages were not published; first failure: {}",
                               base::format_count(ledger.failed()), base::format_count(ledger.read),
                               ledger.first_failure),
-                  hint_for(options, kept));
+                  hint_for(options, kept ? &*failed : nullptr));
     if (failed && !kept) {
         return base::ExitCode::unavailable; // as in rethrow()
     }

@@ -31,6 +31,21 @@ FailedFile::FailedFile(std::string path)
     }
 }
 
+FailedFile::FailedFile()
+    : m_path(base::state_home() / "safety-copies" / fmt::format("unpublished-{}.ndjson", base::random_word(12)))
+{
+}
+
+void FailedFile::create()
+{
+    try {
+        base::write_file(m_path, "");
+        m_fd = std::move(FailedFile(m_path).m_fd);
+    } catch (base::Error const& error) {
+        m_failure = error.what();
+    }
+}
+
 void FailedFile::refuse_as_input(int input) const
 {
     struct stat mine {};
@@ -63,6 +78,9 @@ try {
 
 void FailedFile::write_out()
 {
+    if (!m_fd && good()) {
+        create();
+    }
     std::string_view rest = m_kept_back;
     while (!rest.empty() && m_failure.empty()) {
         auto const written = ::write(m_fd.get(), rest.data(), rest.size());

@@ -15,6 +15,9 @@ public:
     /// Creates the file (0600) when it is missing. Throws base::Error(unavailable).
     explicit FailedFile(std::string path);
 
+    /// A new file among the safety copies, which is created only if there is something to keep.
+    FailedFile();
+
     /// Throws base::Error(usage) when `input`, the descriptor messages are read from, is this file: it would never end.
     void refuse_as_input(int input) const;
 
@@ -32,6 +35,7 @@ public:
     std::string const& path() const noexcept { return m_path; }
 
 private:
+    void create();
     void write_out();
     /// Returns how many bytes of it, all whole lines, stay in the file.
     std::size_t drop_half_line(std::string_view written) const;

@@ -1,8 +1,9 @@
 """Messages that pass through a pipe are in a queue, with their reader, or in a file that is named."""
+import re
 import subprocess
 
 from lab.wait import wait_until
-from system.scripts.queues import fill
+from system.scripts.queues import fill, numbers_in
 
 
 def test_what_a_failed_reader_left_in_the_pipe_stays_in_the_queue(vhost):
@@ -12,3 +13,12 @@ def test_what_a_failed_reader_left_in_the_pipe_stays_in_the_queue(vhost):
         wait_until("the statistics show what waits in the pipe", lambda: vhost.cluster.api(
             "GET", f"queues/{vhost.path}/jobs").get("messages") == 285)
     wait_until("they are back", lambda: vhost.client.ready("jobs") == 285)
+
+
+def test_piped_input_that_is_not_published_can_be_sent_again(vhost):
+    lines = "".join(f"{number}\n" for number in range(50))
+    said = vhost.rmqha("publish -r jobs --lines --quiet", stdin=lines, exits=(1, 3, 65))
+    fill(vhost, "jobs", 0)
+    vhost.rmqha("publish --ndjson --file", re.search('--file "(.*)"', said.err)[1])
+    assert numbers_in(vhost, "jobs") == list(range(50))
+    assert ".ndjson" not in vhost.rmqha("publish -r jobs --lines", stdin=lines)
