@@ -544,10 +544,10 @@ TEST_CASE("a queue whose node is down is asked for again on a fresh channel")
     Run run;
     run.options.count = 1;
     run.cluster.broker->on_call = [refused = 0](FakeChannel& channel, std::string const& what) mutable {
-        if (what == "consume orders" && refused++ < 9) { // more often than connections are tried
+        if (what.starts_with("consume orders") && refused++ < 9) { // more often than connections are tried
             channel.close_channel(404,
                                   "NOT_FOUND - home node 'r1@h1' of durable queue 'orders' is down or inaccessible");
-        } else if (what == "consume orders") {
+        } else if (what.starts_with("consume orders")) {
             channel.deliver(1, "x");
         }
     };
@@ -843,13 +843,14 @@ TEST_CASE("what reached an exclusive consumer that was not alone goes back, and 
     // Another came between the look and the second subscription. The last is told in the end, and means nothing.
     std::vector<std::uint32_t> const told{1, 0, 2, 0, 1, 1};
     std::size_t looks = 0;
+    int subscriptions = 0;
     broker.on_call = [&](FakeChannel& channel, std::string const& what) {
         if (what == "declare orders") {
             broker.consumers = told.at(looks++);
         } else if (what.starts_with("consume") && channel.number() == 1) {
             channel.lose(lost());
         } else if (what.starts_with("consume")) {
-            bool const in_vain = run.called(what) == 2;
+            bool const in_vain = ++subscriptions == 1;
             channel.deliver(1, in_vain ? "back" : "1");
             channel.deliver(2, in_vain ? "back" : "2");
         }

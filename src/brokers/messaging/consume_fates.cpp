@@ -129,9 +129,9 @@ bool ConsumeRun::will_pass(amqp::Failure const& failure)
         m_reopen_at = m_clock.now() + m_options.retry_delay;
         return true;
     }
-    // The messages said it was a stream: they came from one.
+    // Its messages came from a stream, or none had come yet.
     bool const no_stream = std::string_view(failure.what()).find("'x-stream-offset'") != std::string_view::npos;
-    if (!m_options.offset && m_position.in_stream() && no_stream) {
+    if (!m_options.offset && !m_position.in_queue() && no_stream) {
         m_position.take_for_queue();
         m_reopen_at = m_clock.now();
         return true;
@@ -161,6 +161,9 @@ void ConsumeRun::recover(amqp::Failure const& failure, Handler& handler)
     m_verdicts.clear();
     m_unselected.clear();
     bool const was_subscribed = std::exchange(m_subscribed, false);
+    if (was_subscribed && !m_counts_consumers) { // a stream counts none
+        m_position.note_lost_subscription();
+    }
     m_cancelled = false;
     if (will_pass(failure)) {
         m_channel_gone = true;

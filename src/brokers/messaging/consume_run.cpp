@@ -211,8 +211,9 @@ void ConsumeRun::connect()
     m_told = false;
     m_at.channel->listen(this);
     m_subscribed = false;
-    if (m_at.server && !release::has(m_at.server->version, release::Feature::streams)) {
-        m_position.take_for_queue(); // it has no streams, nor an objection to an offset
+    if (m_options.temporary != nullptr ||
+        (m_at.server && !release::has(m_at.server->version, release::Feature::streams))) {
+        m_position.take_for_queue(); // an old broker has no streams, nor an objection to an offset
     }
 }
 

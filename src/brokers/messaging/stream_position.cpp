@@ -49,12 +49,12 @@ std::optional<amqp::Value> StreamPosition::argument(std::chrono::system_clock::t
     if (m_next) {
         return value_of(*m_next);
     }
-    if (!m_start) {
-        return std::nullopt;
-    }
     bool const again = m_first_time.has_value();
     if (!again) {
         m_first_time = std::chrono::floor<std::chrono::seconds>(now);
+    }
+    if (!m_start) {
+        return m_was_lost && m_kind == Kind::unknown ? std::optional(value_of(*m_first_time)) : std::nullopt;
     }
     return value_of(again && *m_start == StreamOffset(StreamPlace::next) ? StreamOffset(*m_first_time) : *m_start);
 }

@@ -16,7 +16,7 @@ public:
 
     /// The x-stream-offset of a subscription made at `now`: the first time what was asked for; then behind what has
     /// arrived, or after forget() behind what is done. Where nothing had come yet, "next" means what came since the
-    /// first time, to the second.
+    /// first time, to the second; after a lost subscription, that is also asked of what may be a stream.
     std::optional<amqp::Value> argument(std::chrono::system_clock::time_point now);
 
     void arrived(amqp::Delivery const& delivery);
@@ -24,6 +24,7 @@ public:
     void settled(std::uint64_t tag, bool several);
     /// The channel is no more, and its tags with it.
     void forget() { m_under_way.clear(); }
+    void note_lost_subscription() { m_was_lost = true; }
 
     /// It is no stream, whatever its messages say.
     void take_for_queue()
@@ -50,6 +51,7 @@ private:
 
     std::optional<StreamOffset> m_start;
     Kind m_kind = Kind::unknown;
+    bool m_was_lost = false;          ///< a subscription
     std::deque<UnderWay> m_under_way; ///< by tag
     std::optional<std::uint64_t> m_next;
     std::optional<std::chrono::sys_seconds> m_first_time; ///< of a subscription
