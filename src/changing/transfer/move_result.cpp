@@ -99,7 +99,7 @@ void Move::Run::count_remaining()
     auto const undone = rest_of(messages(), tally.done + (m_order.copy ? 0 : m_report.dropped.messages));
     bool const stopped = tally.ending != Ending::complete || tally.failed > 0;
     if (m_order.copy) {
-        m_report.remaining = stopped || (tally.done == 0 && state.messages > 0) ? undone : 0;
+        m_report.remaining = stopped ? undone : std::min(undone, rest_of(state.messages, tally.done));
     } else { // what has just gone back may not be counted yet
         auto const there = std::max<std::uint64_t>(state.messages, stopped && state.consumers == 0 ? undone : 0);
         m_report.remaining = m_order.count ? std::min(there, undone) : there;

@@ -265,6 +265,7 @@ PumpOptions Move::Run::pump_options(Forwarder& forwarder, Quota const& quota)
     m_safety_copy.value().guard(options.source);
     options.source.count = quota.messages;
     options.source.prefetch = options.passage.copy ? 0 : window; // what is kept takes places for good
+    options.source.rereads_kept = options.passage.copy;
     if (m_order.follow) {
         options.source.idle_timeout.reset();
     }

@@ -302,7 +302,8 @@ void Passage::forget()
     m_skipped.clear();
     m_tally.skipped = m_options.filter.acknowledges_others ? m_tally.skipped : 0; // they come again
     m_selected = m_options.copy ? m_published.size() : m_tally.done;
-    m_told_before += std::exchange(m_kept, 0) + m_acknowledged;
+    m_told_before += m_options.copy ? 0 : m_kept + m_acknowledged; // a copy reads all of them again
+    m_kept = 0;
     m_taken = m_taken_seen = 0;
     m_settled.raise(); // for what only waited for more messages
     m_valid = m_first + m_given.size();

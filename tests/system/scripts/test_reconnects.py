@@ -5,7 +5,7 @@ import pytest
 
 from lab.wait import wait_until
 from lab.witness import QUORUM, quoted
-from system.scripts.queues import fill
+from system.scripts.queues import fill, numbers_in
 
 
 def closer_of_consumer(vhost):
@@ -28,3 +28,15 @@ def test_a_consumer_gets_what_came_before_its_first_message(vhost, arguments):
     fill(vhost, "events", 5, arguments)
     consume.send_signal(signal.SIGCONT)
     assert sorted(consume.finish().out.split()) == list("01234")
+
+
+@pytest.mark.parametrize("arguments", [{}, QUORUM], ids=["classic", "quorum"])
+def test_a_copy_is_complete(vhost, arguments):
+    fill(vhost, "a", 1500, arguments)
+    fill(vhost, "b", 0)
+    copy = vhost.rmqha.start("queue copy a b --rate 50 --verify")
+    close = closer_of_consumer(vhost)
+    wait_until("some are copied", lambda: vhost.client.ready("b") > 100)
+    close()
+    assert "reconnect" in copy.finish().flat
+    assert set(numbers_in(vhost, "b")) == set(range(1500))
