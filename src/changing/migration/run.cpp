@@ -294,8 +294,8 @@ bool Run::drain(Direction const& direction, std::vector<std::string> queues)
     });
     auto const waiting = from.still_to_arrive(queues); // first: what expires meanwhile is then counted below
     if (!waiting.empty()) {
-        m_source.console.warn(fmt::format(R"({} in vhost "{}" will still arrive in the abandoned queues: run the same )"
-                                          "command again after their delay",
+        m_source.console.warn(fmt::format(R"({} in vhost "{}" will still arrive in the abandoned queues if they )"
+                                          "expire or are rejected: run the same command again once they are gone",
                                           waiting_text(waiting), direction.from.settings().vhost));
     }
     each(all, Order::any,

@@ -24,8 +24,8 @@ void warn_of_delayed(session::Session& session, std::string const& queue)
     topology::Counter counter(session);
     auto const waiting = still_to_arrive(counter, *model, {queue});
     if (!waiting.empty()) {
-        session.console.warn(fmt::format(R"({} will still arrive in queue "{}" on expiry, and are not moved)",
-                                         waiting_text(waiting), queue));
+        session.console.warn_incomplete(fmt::format(
+            R"({} will still arrive in queue "{}" on expiry, and are not moved)", waiting_text(waiting), queue));
     }
 }
 

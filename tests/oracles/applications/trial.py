@@ -57,7 +57,7 @@ class Trial:
             options += ["--delivery-limit", "unlimited"]
         if re.search("--resume|--restart", said) and "--resume" not in options:
             options.append("--resume")
-        if "after their delay" in said.flat:
+        if "once they are gone" in said.flat:
             self.wait_for_delays()
         if feeder := re.search('dead letters of "([^"]+)" reach it through the default exchange', said.flat):
             wait_until("no message can expire there", lambda: not self.vhost.client.ready(feeder[1]))
