@@ -346,7 +346,7 @@ measure a metric, the condition is false. For example:
 
 *lost*, *duplicated*, *reordered*, *in\_doubt*, *left*, *unreachable*
 	These cover all messages, including the warm-up. _lost_: neither delivered nor left in a queue. _duplicated_:
-	delivered more than once. _reordered_: delivered after a later message. _in\_doubt_: in flight when a connection
+	delivered more than once, also if marked as redelivered. _reordered_: delivered after a later message. _in\_doubt_: in flight when a connection
 	was lost. _left_: still in a queue, ready or unacknowledged. _unreachable_: missing from a queue that could not be
 	counted at the end. If any message is
 	unreachable, _lost_ is unknown.

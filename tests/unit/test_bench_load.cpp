@@ -85,7 +85,7 @@ TEST_CASE("arrivals tell what is missing, doubled and overtaken")
     arrivals.take(stamp(3), false, one);    // once too often
     arrivals.take(stamp(4, 9), false, one); // another producer's
     CHECK(arrivals.reordered() == 1);
-    CHECK(arrivals.duplicated() == 1);
+    CHECK(arrivals.duplicated() == 2);
     CHECK(arrivals.distinct() == 6);
 
     std::vector<bench::Claim> claims(1);

@@ -69,10 +69,10 @@ inline void Arrivals::take(Stamp const& stamp, bool redelivered, Newest& newest)
     auto const place = m_step == 1 ? stamp.number : stamp.number / m_step;
     bool const fresh = m_producers[stamp.producer].insert(place);
     m_distinct += fresh ? 1 : 0;
-    if (redelivered) {
-        return; // what is put back comes again, and late
-    }
     m_duplicated += fresh ? 0 : 1;
+    if (redelivered) {
+        return; // what is put back comes late
+    }
     auto& last = newest[stamp.producer];
     if (stamp.number >= last) {
         last = stamp.number + 1;
