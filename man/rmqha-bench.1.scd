@@ -429,7 +429,8 @@ measure a metric, the condition is false. For example:
 	The run is complete, and all assertions are true.
 
 *1*
-	An assertion is false, or the result is worse than the baseline. Also: you declined, a message of another publisher
+	An assertion is false, or the result is worse than the baseline. Without an assertion about _lost_, *run* and *stress*
+	assert _lost==0_. Also: you declined, a message of another publisher
 	ended the run, or a fault would lose other clients' messages.
 
 *3*

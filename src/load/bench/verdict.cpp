@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -121,8 +122,11 @@ Assertion parse_assertion(std::string const& text, Vocabulary const& vocabulary)
     return {.text = text, .figure = figure, .comparison = sign->comparison, .wanted = {*wanted, *unit}};
 }
 
-std::vector<std::string> broken_assertions(Result const& result, std::vector<Assertion> const& assertions)
+std::vector<std::string> broken_assertions(Result const& result, std::vector<Assertion> assertions)
 {
+    if (figure_of(result, "lost") && !std::ranges::contains(assertions, "lost", &Assertion::figure)) {
+        assertions.push_back(parse_assertion("lost==0"));
+    }
     return broken_assertions(assertions, [&](std::string_view name) { return figure_of(result, name); });
 }
 

@@ -34,7 +34,8 @@ Assertion parse_assertion(std::string const& text);
 /// Those that do not hold, each in words with what it was instead. What was not measured does not hold either.
 std::vector<std::string> broken_assertions(std::vector<Assertion> const& assertions,
                                            std::function<std::optional<Figure>(std::string_view name)> const& figure);
-std::vector<std::string> broken_assertions(Result const& result, std::vector<Assertion> const& assertions);
+/// A loss is among them, unless an assertion says how many messages may be lost.
+std::vector<std::string> broken_assertions(Result const& result, std::vector<Assertion> assertions);
 
 /// In what a result is worse than an earlier one by more than the tolerance, a share of the earlier figure: rates,
 /// medians and 99th percentiles; and lost messages by number.
