@@ -45,7 +45,7 @@ public:
             take_one();
             // What took longer than the interval is not made up for.
             due = std::max(due + m_options.interval, clock.now());
-            if (due >= end || m_written == m_options.count) {
+            if (due >= end || m_written == m_options.count || m_context.console.closed()) {
                 break;
             }
             clock.sleep_until(due, m_context.stop);

@@ -22,3 +22,13 @@ def test_piped_input_that_is_not_published_can_be_sent_again(vhost):
     vhost.rmqha("publish --ndjson --file", re.search('--file "(.*)"', said.err)[1])
     assert numbers_in(vhost, "jobs") == list(range(50))
     assert ".ndjson" not in vhost.rmqha("publish -r jobs --lines", stdin=lines)
+
+
+def test_a_recording_ends_with_its_reader(cluster):
+    with subprocess.Popen(cluster.rmqha.argv("monitor record --interval 100ms"), stdout=subprocess.PIPE) as record:
+        assert record.stdout.readline().startswith(b"{")
+        record.stdout.close()
+        try:
+            wait_until("it has ended", lambda: record.poll() is not None)
+        finally:
+            record.kill()
