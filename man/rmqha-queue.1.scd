@@ -629,7 +629,8 @@ full. Messages that die again during the run are left for the next one.
 ## inspect
 
 Counts the messages of a queue or stream by origin, reason and age, and shows samples from different groups. The table
-shows the 20 largest groups, JSON up to 1,000. Samples have the first 1,024 bytes of the body.
+shows the 20 largest groups, JSON up to 1,000. Among more than 20,000 values, the number of a rare one can be too low.
+Samples have the first 1,024 bytes of the body.
 
 *inspect* and *dump* read the messages that are ready at the start, and hold them until the end: consumers cannot get
 them meanwhile. Then the messages return to the queue, marked as redelivered. That can count as a failed delivery, or delay them: see

@@ -34,9 +34,12 @@ bool Groups::add(MessageView const& message)
     }
     auto place = m_groups.find(key);
     if (place == m_groups.end()) {
-        if (m_groups.size() == k_most) {
-            ++m_others;
-            return false;
+        if (m_groups.size() == k_most_counted) {
+            auto const kept = largest(k_most_counted / 2);
+            m_groups.clear();
+            for (auto const& group : kept) {
+                m_groups.emplace(group.key, group);
+            }
         }
         place = m_groups.emplace(key, Group{.key = key}).first;
     }
@@ -45,10 +48,11 @@ bool Groups::add(MessageView const& message)
         group.oldest = std::max(group.oldest.value_or(*age), *age);
         group.newest = std::min(group.newest.value_or(*age), *age);
     }
+    ++m_messages;
     return ++group.messages == 1;
 }
 
-std::vector<Groups::Group> Groups::largest_first() const
+std::vector<Groups::Group> Groups::largest(std::size_t count) const
 {
     std::vector<Group> groups;
     groups.reserve(m_groups.size());
@@ -57,7 +61,17 @@ std::vector<Groups::Group> Groups::largest_first() const
     }
     std::stable_sort(groups.begin(), groups.end(),
                      [](auto const& a, auto const& b) { return a.messages > b.messages; });
+    groups.resize(std::min(groups.size(), count));
     return groups;
+}
+
+std::uint64_t Groups::others() const
+{
+    auto rest = m_messages;
+    for (auto const& group : largest_first()) {
+        rest -= group.messages;
+    }
+    return rest;
 }
 
 Summary::Summary(std::vector<MessageField> const& by, std::size_t samples)

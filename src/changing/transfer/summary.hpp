@@ -15,8 +15,9 @@ namespace rmqha::transfer {
 /// Counts messages by their values in some fields, in bounded memory. Pure.
 class Groups {
 public:
-    static constexpr std::size_t k_most = 1000;        ///< groups; messages of further ones count as others()
-    static constexpr std::size_t k_longest_text = 255; ///< bytes of a value that tell groups apart
+    static constexpr std::size_t k_most = 1000;           ///< groups that are reported; the rest counts as others()
+    static constexpr std::size_t k_most_counted = 20'000; ///< then the smaller half is forgotten
+    static constexpr std::size_t k_longest_text = 255;    ///< bytes of a value that tell groups apart
 
     using Key = std::vector<std::optional<std::string>>; ///< a value for each field; nothing: the message has none
     struct Group {
@@ -31,13 +32,15 @@ public:
     /// Returns whether the message is the first of its group.
     bool add(MessageView const& message);
     std::vector<MessageField> const& fields() const noexcept { return m_fields; }
-    std::vector<Group> largest_first() const;
-    std::uint64_t others() const noexcept { return m_others; }
+    std::vector<Group> largest_first() const { return largest(k_most); }
+    std::uint64_t others() const;
 
 private:
+    std::vector<Group> largest(std::size_t count) const;
+
     std::vector<MessageField> m_fields;
     std::map<Key, Group> m_groups;
-    std::uint64_t m_others = 0;
+    std::uint64_t m_messages = 0;
 };
 
 /// A message to be shown.

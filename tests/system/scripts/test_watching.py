@@ -42,3 +42,10 @@ def test_a_graph_has_all_routes_and_marks_dead_ends(cluster, vhost):
     assert {(nodes[a][0], label, nodes[b][0]) for a, label, b in re.findall(r'(n\d+) \S+\|"(.*)"\| (n\d+)', drawn)} == {
         ("events", "unroutable", "unrouted"), ("events", "order", "orders"), ("orders", "dead letters", "dead"),
         ("dead", "dead letters", "gone"), ("orders", "shovel s", "archive")}
+
+
+def test_the_largest_group_is_shown_after_many_small_ones(vhost):
+    fill(vhost, "dead", 0)
+    for error in [*(f"order {number} not found" for number in range(1100)), *["database is down"] * 50]:
+        vhost.client.publish("", "dead", b"", {"headers": {"error": error}})
+    assert "database is down" in vhost.rmqha("queue inspect dead --by header.error --samples 0").out
