@@ -175,7 +175,7 @@ TEST_CASE("a node that lost its disk is recovered so that another can fail", "[o
     cluster.fill("classic.lost", 3);
     cluster.local("kill", {"3"});
     cluster.own().wipe(node_called(3));
-    auto const emptied = cluster.recover({"rabbit3", "--yes"}).at("emptied");
+    auto const emptied = cluster.recover({"rabbit3", "--yes", "--accept", "lost-queues"}).at("emptied");
     CHECK(emptied == json::array({{{"vhost", "/"}, {"name", "classic.lost"}, {"node", node_called(3)}}}));
     CHECK(cluster.messages("classic.lost", 3) == 0);
     CHECK(cluster.messages("classic.kept", 3) == 10);

@@ -1,10 +1,11 @@
 """Someone who does what `failover recover` prints, and nothing else."""
 import re
 
+from lab.program import accept_options
 from lab.wait import wait_until
 from oracles.incidents.faults import stop, wipe
 
-MOST_RUNS = 10
+MOST_RUNS = 12
 
 
 def steps_in(output):
@@ -16,6 +17,7 @@ class User:
         self.scene, self.site = scene, scene.site
         self.named = set()  # the queues that were said to lose messages, before the step
         self.output = ""
+        self.accepted = []  # the options that refusals have named
         self.runs = []  # for each: its arguments, its steps, and those of its dry run if they differ
 
     def recover(self):
@@ -24,7 +26,10 @@ class User:
         for _ in range(MOST_RUNS):
             arguments = todo.pop(0) if todo else "--cluster"
             result = self._run(arguments)
-            if result.code == 1:
+            if result.code == 1 and (keys := accept_options(" ".join(result.err.split()))):
+                self.accepted += keys
+                todo.insert(0, arguments)
+            elif result.code == 1:
                 todo = self._follow(result.out.split("\n\n")[-1], arguments) or [arguments, *todo]
             elif "Given up:" in result.out:
                 self._replace_hosts()
@@ -35,14 +40,14 @@ class User:
     def _run(self, arguments):
         command = f"failover recover {arguments} --deadline 15m"
         planned = steps_in(self.site.rmqha(command, "--dry-run", exits=(0, 1)).out)
-        process = self.site.rmqha.start(command, "--yes")
+        process = self.site.rmqha.start(command, "--yes", *self.accepted)
         errors = ""
         if self.scene.kills_at and process.prints(f"rmqha: {self.scene.kills_at} "):
             wait_until("the step has begun", lambda: self.site.operator.run("pgrep -f '[_]cluster' || :") or process.poll())
             self.site.operator.run("pkill -KILL -x rmqha")
             process.wait()
             self.scene.kills_at, errors = None, process.err + "rmqha: killed rabbit@\n"
-            process = self.site.rmqha.start(command, "--yes")
+            process = self.site.rmqha.start(command, "--yes", *self.accepted)
         result = process.finish(exits=(0, 1))  # 75 would be a wait until the deadline
         errors += result.err
         print(errors + result.out)

@@ -191,7 +191,7 @@ def test_an_emptied_member_joins_after_its_queues_are_named(site, version):
 
     assert 'queue "invoices"' in site.rmqha("cluster join rabbit3 --to rabbit1 --dry-run")
     site.rmqha("cluster join rabbit3 --to rabbit1", exits=64)
-    assert "declared again" in site.rmqha("cluster join rabbit3 --to rabbit1 --yes")
+    assert "declared again" in site.rmqha("cluster join rabbit3 --to rabbit1 --yes --accept lost-queues")
     assert sorted(map(str, site.api("rabbit3", "GET", "bindings"))) == bindings
     assert len(site.api("rabbit3", "GET", "queues/%2F/jobs?disable_stats=true")["members"]) == 3
 
