@@ -52,7 +52,7 @@ CASES = [
     Case("setup set limits {vhost} max-connections=500"),
     Case("setup set exchange new type=topic", ROUTES),
     Case("setup set binding events destination=target routing_key=new", ROUTES),
-    Case("setup delete user intern", {CHANNELS: "it counts the connections of the user"}),
+    Case("setup delete user intern --all-vhosts", {CHANNELS: "it counts the connections of the user"}),
     Case("setup delete binding events destination=classic", ROUTES),
 ]
 
