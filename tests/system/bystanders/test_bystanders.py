@@ -55,12 +55,12 @@ class TestAnswers:
     @pytest.mark.main
     def test_messages_that_have_just_arrived_are_known_to_be_lost(self, vhost, plant):
         plant(persistent=2, mixed=2, exclusive=2, far_auto_delete=1, empty_exclusive=2)
-        answer, = vhost.rmqha.json("failover can-stop 2")["answers"]
+        answer, = vhost.rmqha.json("failover can-stop 2", exits=1)["answers"]
         assert {one["queue"]: one["loss"] for one in answer["objections"] if one["loss"]} == {
             "mixed": {"key": "transient-messages", "messages": SIZE // 2, "certain": True},
             "exclusive": {"key": "exclusive-queues", "messages": SIZE, "certain": True},
             "far-auto-delete": {"key": "auto-delete", "messages": SIZE, "certain": True}}
-        vhost.rmqha("failover can-stop 2 --strict", exits=1)
+        vhost.rmqha("failover can-stop 2 --accept transient-messages,exclusive-queues,auto-delete")
         assert "not persistent: 10 messages" in vhost.rmqha("queue status mixed", exits=ANY)
         finding, = [one for one in vhost.rmqha.json("monitor audit", exits=ANY)["findings"]
                     if one["code"] == "AUDIT-TRANSIENT-MESSAGES"]
@@ -85,8 +85,8 @@ class TestAnswers:
         for kind, key in (("users", "name"), ("permissions", "user")):
             definitions[kind] = [one for one in definitions[kind] if one[key] != others.user]
         (tmp_path / "definitions.json").write_text(json.dumps(definitions))
-        said = vhost.cluster.rmqha(f"setup apply {tmp_path}/definitions.json --prune-cluster", exits=64)
-        assert re.search(f'lose (up to )?{SIZE} messages of queue "exclusive"', said.flat)
+        said = vhost.cluster.rmqha(f"setup apply {tmp_path}/definitions.json --prune-cluster --yes", exits=1)
+        assert re.search(f'queue "exclusive".* (up to )?{SIZE} messages.*--accept exclusive-queues', said.flat)
 
     def test_held_messages_are_counted_at_every_node(self, vhost, plant):
         plant(held=2).await_statistics()
@@ -98,7 +98,7 @@ class TestAnswers:
         plant(held_at_limit=2).await_statistics()
         vhost.cluster.ctl("rabbitmqctl", "eval", f'rabbit_quorum_queue:transfer_leadership(element(2, rabbit_amqqueue:lookup('
                           f'rabbit_misc:r(<<"{vhost.name}">>, queue, <<"held-at-limit">>))), \'{node_name(vhost.cluster, 3)}\').')
-        assert "its consumers hold 5 messages" in vhost.rmqha("failover can-stop 2").flat
+        assert "its consumers hold 5 messages" in vhost.rmqha("failover can-stop 2", exits=1).flat
 
     def test_a_rolling_restart_does_not_begin_if_it_could_not_end(self, vhost, plant):
         others = plant()
@@ -189,7 +189,9 @@ class TestLoads:
         assert "--dry-run" not in vhost.rmqha("bench run --queue persistent --count 100 --no-ack", exits=64)
         vhost.client.channel.basic_publish("", "persistent", b"an order")
         wait_until("it has arrived", lambda: vhost.client.ready("persistent"))
-        assert "discarded 1 message of other publishers" in vhost.rmqha("bench run --queue persistent --count 100 --yes").flat
+        line = "bench run --queue persistent --count 100 --yes"
+        vhost.rmqha(line, exits=1)
+        assert "discarded 1 message of other publishers" in vhost.rmqha(line, "--accept", "foreign-messages").flat
 
     @pytest.mark.main
     def test_a_foreign_message_ends_the_run_and_stays(self, vhost):
@@ -206,7 +208,7 @@ class TestLoads:
     def test_messages_that_a_consumer_holds_are_not_lost(self, vhost):
         assert vhost.client.declare("orders", QUORUM) is None
         with Consumer(vhost, "holder", "orders", "hold"):
-            account = vhost.rmqha.json("bench run --queue orders --count 500 --drain 4s --yes")["account"]
+            account = vhost.rmqha.json("bench run --queue orders --count 500 --drain 4s --yes --accept foreign-messages")["account"]
         assert (account["lost"], account["left"], account["held"]) == (0, 10, 10)
 
 
