@@ -135,11 +135,18 @@ class Generator:
             key = self.random.choice(keys)
             return Command(["policy", "delete", f"--vhost={key[1]}", *options, "--", key[2]],
                            {other: state[other] for other in state if other != key})
-        key, fields = self.key(kind), self.fields(kind)
+        return self.set_policy(state, self.key(kind), self.fields(kind), options)
+
+    def set_policy(self, state, key, fields, options=()):
         return self.fits(key, state) and Command(
             ["policy", "set", f"--vhost={key[1]}", *options, "--apply-to", "queues", "--priority", fields["priority"],
              "--", key[2], fields["pattern"], *(f"{name}={value}" for name, value in table_in(fields, "definition").items())],
             state | {key: fields})
+
+    def top_policy(self, state, name, priority, definition):
+        """For all queues of the first vhost that has some."""
+        vhost = min((key[1] for key in self.own(state, "queue")), default=None)
+        return self.set_policy(state, ("policy", vhost, name), {"pattern": ".", "priority": priority} | definition)
 
     def delete_missing(self, state):
         kind = self.random.choice(list(LISTS))
@@ -209,4 +216,7 @@ class Generator:
                     lambda state: self.apply(state, False), lambda state: self.apply(state, True),
                     lambda state: self.apply(state, self.random.random() < 0.5, policies)]
         choices += [self.delete_missing, self.patch_policy, lambda state: self.clone(state, self.random.random() < 0.5)]
-        return self.random.sample(choices, len(choices))
+        outranking = self.random.choice(("dead", "higher"))  # it replaces the policy for dead letters, or wins over it
+        return [*self.random.sample(choices, len(choices)),
+                lambda state: self.top_policy(state, "dead", 8, {"definition.dead-letter-exchange": "amq.fanout"}),
+                lambda state: self.top_policy(state, outranking, 9, {"definition.max-length": 100})]

@@ -1,6 +1,6 @@
 """A command changes what it names, what --dry-run announced and what it reported, and nothing else.
 
-Each seed builds random definitions, and runs fifteen random `setup` and `policy` commands on them, one after the other.
+Each seed builds random definitions, and runs seventeen random `setup` and `policy` commands on them, one after the other.
 Before each request that follows a change, the witness reads the users' rights: they are never wider than before or after
 the command. The administrator who runs it is exempt from that, since `apply` lends it permissions in order to delete.
 A command runs with --yes alone, and may then take no dead-letter exchange from a queue; if it refuses, it gets --accept.
