@@ -34,8 +34,8 @@ def scene(pair, cleanup):
 @pytest.mark.main
 class TestMain:
     def test_a_held_message_survives_trimming_a_disaster_and_the_way_back(self, scene):
-        scene.assert_only_plans("plan", exits=1)
-        scene.assert_only_plans("setup")
+        scene.assert_only_plans("plan --accept delivery-limit", exits=1)  # a standby of RabbitMQ 4 has one by default
+        scene.assert_only_plans("setup --accept delivery-limit")
         scene.set_up()
         scene.site("plan")
         scene.assert_fenced(scene.west)
