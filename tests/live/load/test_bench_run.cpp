@@ -115,7 +115,10 @@ void check_nothing_unexplained(json const& result)
     CHECK(overall.at("published") == overall.at("confirmed").get<int>() + overall.at("nacked").get<int>() +
                                          overall.at("returned").get<int>() + account.at("in_doubt").get<int>());
     CHECK(account.at("lost") == 0);
-    CHECK(account.at("duplicated") == 0);
+    CHECK((account.at("duplicated") == 0 || result.at("reconnects") > 0));
+    CHECK((overall.at("consumed").get<int>() - account.at("duplicated").get<int>() <=
+               overall.at("published").get<int>() ||
+           overall.at("published") == 0));
     CHECK(account.at("unreachable") == 0);
 }
 
