@@ -208,7 +208,8 @@ class TestLoads:
     def test_messages_that_a_consumer_holds_are_not_lost(self, vhost):
         assert vhost.client.declare("orders", QUORUM) is None
         with Consumer(vhost, "holder", "orders", "hold"):
-            account = vhost.rmqha.json("bench run --queue orders --count 500 --drain 4s --yes --accept foreign-messages")["account"]
+            line = "bench run --queue orders --count 500 --drain 4s --yes --accept foreign-messages"
+            account = vhost.rmqha.json(line)["account"]
         assert (account["lost"], account["left"], account["held"]) == (0, 10, 10)
 
 
