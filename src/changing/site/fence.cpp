@@ -56,7 +56,7 @@ bool is_internal(flow::Connection const& connection)
     return connection.name.starts_with('<');
 }
 
-std::vector<flow::Connection> current_connections(Site& site, std::set<std::string> const& users = {})
+std::vector<flow::Connection> current_connections(Site& site, std::set<std::string> const& users)
 {
     return flow::current_connections(site.api(), users, site.title() + ": connections");
 }
@@ -123,7 +123,8 @@ bool is_own_connection(flow::Connection const& connection)
 
 /// Only their names tell rmqha's connections from others with its login, and the statistics have those after a few
 /// seconds. One that stays without a name is not known to be ours.
-std::vector<flow::Connection> foreign_connections(Site& site, FenceScope const& scope)
+std::vector<flow::Connection> foreign_connections(Site& site, FenceScope const& scope,
+                                                  std::set<std::string> const& users)
 {
     auto const by_name = [](std::vector<flow::Connection> const& list) {
         std::map<std::string, flow::Connection> map;
@@ -132,7 +133,7 @@ std::vector<flow::Connection> foreign_connections(Site& site, FenceScope const& 
         }
         return map;
     };
-    auto connections = current_connections(site);
+    auto connections = current_connections(site, users);
     std::erase_if(connections, [&](auto const& one) {
         return !scope.vhosts.contains(one.vhost) || is_internal(one) || one.user == k_site_name;
     });
@@ -148,7 +149,7 @@ std::vector<flow::Connection> foreign_connections(Site& site, FenceScope const& 
             return connections;
         }
         pause(site.session(), std::chrono::milliseconds(500));
-        auto const open = by_name(current_connections(site));
+        auto const open = by_name(current_connections(site, users));
         std::erase_if(connections, [&](auto const& one) { return !open.contains(one.name); });
     }
 }
@@ -262,11 +263,15 @@ std::function<safety::Harms()> harms_of_fence(Site& site, FenceScope scope)
 Clients get_clients(Site& site, FenceScope const& scope)
 {
     std::map<std::pair<std::string, std::string>, bool> access;
+    std::set<std::string> users;
     for (auto const& one : get_permissions(site)) {
         access[{one.vhost, one.user}] = gives_access(one);
+        if (scope.vhosts.contains(one.vhost) && one.user != k_site_name) {
+            users.insert(one.user);
+        }
     }
     Clients clients;
-    for (auto const& one : foreign_connections(site, scope)) {
+    for (auto const& one : foreign_connections(site, scope, users)) {
         auto const address = one.name.substr(0, one.name.find(" -> "));
         auto const text = fmt::format("{} as \"{}\"", address.substr(0, address.rfind(':')), one.user);
         auto const known = access.find({one.vhost, one.user});
