@@ -334,7 +334,7 @@ TEST_CASE("failover can-stop: the tag monitoring is enough, with a permission in
     CHECK(test::wait_until(3min, [&] { return list({"--vhost", stopping.vhost.name()}).status == 77; }));
     CHECK(test::wait_until(3min, [&] {
         auto const all = list({"--all-vhosts"});
-        return all.status == 0 && Contains("the queues of " + stopping.vhost.name()).match(all.errors);
+        return all.status == 3 && Contains("the queues of " + stopping.vhost.name()).match(all.errors);
     }));
     CHECK(test::wait_until(3min, [&] { // not "balanced already"
         return test::run_rmqha({"--context", cluster.name(), "--user", name, "queue", "rebalance", "--dry-run"},

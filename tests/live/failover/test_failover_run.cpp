@@ -326,10 +326,10 @@ TEST_CASE("failover run --once remembers from one time to the next, and --dry-ru
     test::LiveCluster cluster;
     test::TemporaryFolder const folder;
     auto const hooks = folder / "hooks";
-    auto const once = [&](std::vector<std::string> const& more) {
+    auto const once = [&](std::vector<std::string> const& more, std::string const& looks = "4") {
         std::vector<std::string> argv{
             "--context", cluster.name(),           "failover", "run",       "--once",
-            "--alone",   "--down-after",           "4",        "--on-down", "cat >>" + hooks.string(),
+            "--alone",   "--down-after",           looks,      "--on-down", "cat >>" + hooks.string(),
             "--on-up",   "cat >>" + hooks.string()};
         argv.insert(argv.end(), more.begin(), more.end());
         return test::run_rmqha(argv);
@@ -338,7 +338,7 @@ TEST_CASE("failover run --once remembers from one time to the next, and --dry-ru
     cluster.kill(2);
     base::Finished planned;
     bool const told_down = test::wait_until(3min, [&] { // a look that too few nodes answer judges nobody
-        planned = once({"--dry-run", "--down-after", "1"});
+        planned = once({"--dry-run"}, "1");
         return planned.errors.find("rabbit2@localhost: up -> down") != std::string::npos;
     });
     INFO(planned.errors);

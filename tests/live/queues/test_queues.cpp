@@ -443,8 +443,9 @@ TEST_CASE("a deletion tells whose messages no longer arrive, and leaves a plugin
     queues.declare(1, "dead", k_classic);
     queues.declare(1, "work", {{"x-dead-letter-exchange", ""}, {"x-dead-letter-routing-key", "dead"}});
     CHECK_THAT(queues.rmqha({"queue", "delete", "dead", "--dry-run"}).output, Contains("dead letters no longer reach"));
-    CHECK_THAT(queues.rmqha({"queue", "delete", "dead"}).errors, Contains("risk losing messages of queue \"work\""));
-    auto const deleted = queues.rmqha({"queue", "delete", "dead", "--yes", "--format", "json"});
+    CHECK_THAT(queues.rmqha({"queue", "delete", "dead", "--yes"}).errors, Contains("--accept dead-letters"));
+    auto const deleted =
+        queues.rmqha({"queue", "delete", "dead", "--yes", "--accept", "dead-letters", "--format", "json"});
     CHECK(deleted.status == 0);
     CHECK(json::parse(deleted.output).at("differences").at(0).at("key") == "dead-letters");
 

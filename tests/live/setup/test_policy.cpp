@@ -150,16 +150,18 @@ TEST_CASE("a change of policies tells what it does to messages, also in between,
     Policies policies;
     policies.declare("orders", "classic");
     REQUIRE(policies.run({"set", "dead", "^orders$", "dead-letter-exchange=amq.fanout"}).status == 0);
-    std::vector<std::string> const outrank{"set", "ttl", "^orders$", "message-ttl=60000", "--priority", "1"};
+    std::vector<std::string> outrank{"set", "ttl", "^orders$", "message-ttl=60000", "--priority", "1"};
+    CHECK(policies.run(outrank).status == 1);
+    outrank.insert(outrank.end(), {"--accept", "dead-letter-exchange"});
     CHECK(policies.json(outrank)["differences"].size() == 2); // no question: nothing goes at once
     CHECK_THAT(policies.run({"delete", "ttl", "--dry-run"}).output, Catch::Contains("nothing expires"));
     REQUIRE(policies.run({"delete", "ttl", "--yes"}).status == 0);
-    CHECK_THAT(policies.run({"delete", "dead"}).errors, Catch::Contains("risk losing messages of queue \"orders\""));
+    CHECK_THAT(policies.run({"delete", "dead"}).errors, Catch::Contains("--accept dead-letter-exchange"));
 
     std::vector<std::string> tie{"set", "tied", "^orders$", "max-length=10", "--yes"};
     CHECK(policies.run(tie).status == 1);
     CHECK(policies.stored().size() == 1);
-    tie.insert(tie.end(), {"--accept", "policy-tie"});
+    tie.insert(tie.end(), {"--accept", "policy-tie,dead-letter-exchange"});
     CHECK(policies.run(tie).status == 0);
 
     policies.declare("bills", "classic");
@@ -172,7 +174,9 @@ TEST_CASE("a change of policies tells what it does to messages, also in between,
         {"name":"few","pattern":"^bills","priority":1,"definition":{"max-length":10}},
         {"name":"many","pattern":"^bills$","priority":2,"definition":{"max-length":1000}}]})");
     CHECK_THAT(policies.run({"plan", file}).output, Catch::Contains("while the policies are being applied"));
-    CHECK_THAT(policies.run({"apply", file}).errors, Catch::Contains("drop 20 messages of queue \"bills\""));
+    CHECK(policies.run({"apply", file, "--yes"}).status == 1);
+    CHECK_THAT(policies.run({"apply", file, "--accept", "max-length"}).errors,
+               Catch::Contains("drop 20 messages of queue \"bills\""));
     CHECK(policies.stored().size() == 2);
 }
 

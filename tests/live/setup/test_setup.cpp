@@ -160,8 +160,8 @@ TEST_CASE("random set-ups are reached from each other", "[live]")
                     {{"user", user}, {"vhost", "v1"}, {"configure", ".*"}, {"write", ".*"}, {"read", ".*"}});
             }
         }
-        auto const answer =
-            setups.run({"apply", file, "--prune-cluster", "--replace", "--yes", "--accept", "policy-tie,dead-letters"});
+        auto const answer = setups.run({"apply", file, "--prune-cluster", "--replace", "--yes", "--accept",
+                                        "policy-tie,dead-letters,dead-letter-exchange,alternate-exchange"});
         INFO("round " << round << "\n" << answer.errors);
         REQUIRE(answer.status == 0);
         CHECK(nlohmann::json::diff(test::comparable(setups.definitions()), test::comparable(wanted)) ==

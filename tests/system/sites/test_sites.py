@@ -99,7 +99,7 @@ class TestSetup:
         scene.await_copies(scene.west, **{"neue Bestellungen/ü": 5})
         assert scene.findings() == {"SITE-NOT-TRIMMED"}
 
-    def test_naming_a_cluster_is_asked_about_while_its_own_link_has_a_backlog(self, scene):
+    def test_naming_a_cluster_is_refused_while_its_own_link_has_a_backlog(self, scene):
         east, builder = scene.east, Builder(random.Random(1), scene.east)
         scene.cleanup.callback(east.api, "PUT", "cluster-name", east.api("GET", "cluster-name"))
         east.api("DELETE", "global-parameters/cluster_name")
@@ -110,7 +110,7 @@ class TestSetup:
         scene.cleanup.callback(links.hold_back(vhost).close)
         vhost.client.publish("far.news", "", b"", {})
         assert "with up to 1 message" in scene.site("plan --vhosts", f"^{VHOST}$", exits=(1, 3)).flat
-        assert "drop the messages that wait" in scene.site("setup", *scene.setup_words(), exits=64).flat
+        assert "--accept links" in scene.site("setup --yes", *scene.setup_words(), exits=1).flat
 
     def test_a_cluster_with_clients_does_not_become_the_standby(self, scene):
         scene.west.api("PUT", f"vhosts/{VHOST}", {})
@@ -478,7 +478,7 @@ class TestSwitch:
             channel.queue_declare("replies", exclusive=True)
             channel.confirm_delivery()
             channel.basic_publish("", "replies", b"a reply")
-            return scene.site(command, exits=64).flat
+            return scene.site(command, "--yes", exits=1).flat
 
         scene.set_up()
         assert '1 message of queue "replies"' in said_beside_replies(scene.east, "switch --accept transient")
