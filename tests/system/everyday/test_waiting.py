@@ -236,7 +236,7 @@ class TestTransfers:
         for place in (vhost, other):
             fill(place, "jobs", 1)
         fill(vhost, "later", 3, TO_JOBS | {"x-message-ttl": HOUR})
-        assert '3 messages of queue "later"' in vhost.rmqha("queue move jobs --to-vhost", other.name).flat
+        assert '3 messages of queue "later"' in vhost.rmqha("queue move jobs --to-vhost", other.name, exits=3).flat
 
     def test_delayed_jobs_are_not_moved_into_a_namesake_without_a_delay(self, vhost, other):
         fill(vhost, "later", 3, TO_JOBS | {"x-message-ttl": HOUR})
