@@ -260,4 +260,6 @@ def test_securing_a_cluster_names_the_queues_that_go_with_guest(program, version
             guest.channel.confirm_delivery()
             guest.channel.basic_publish("", "replies", b"a reply")
             guest.start()
-            assert 'queue "replies" in vhost "/": it is exclusive' in cluster.rmqha(f"cluster secure --dir {tmp_path} --yes").flat
+            line = f"cluster secure --dir {tmp_path} --yes"
+            assert 'queue "replies" in vhost "/": it is exclusive' in cluster.rmqha(line, exits=1).flat
+            cluster.rmqha(line, "--accept", "exclusive-queues")

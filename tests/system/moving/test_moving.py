@@ -334,7 +334,8 @@ class TestMoving:
         scene.queue("from")
         scene.queue("to")
         scene.client.publish("", "from", b"x", {"type": "amqp-1.0"})
-        assert "verified except for AMQP 1.0 fields" in scene.rmqha("queue move from to --verify")
+        assert "--accept amqp-1.0" in scene.rmqha("queue move from to --verify", 3).flat
+        assert "verified except for AMQP 1.0 fields" in scene.rmqha("queue move from to --verify --accept amqp-1.0")
 
     def test_a_context_keeps_its_own_password(self, scene):
         scene.queue("from", messages=1)
@@ -414,7 +415,7 @@ class TestMoving:
             piece.replace(consume + b"to", consume + b"no") for piece in as_it_comes(stream)))
         try:
             said = scene.rmqha(f"--node 127.0.0.1:{proxy.port},management={scene.cluster.management_port} "
-                               "queue move from to --verify")
+                               "queue move from to --verify", 3)
         finally:
             proxy.stop()
         assert 'queue "to" is not verified: it did not deliver' in said
@@ -424,7 +425,7 @@ class TestMoving:
         scene.queue("from", messages=3)
         scene.queue("to")
         scene.client.channel.basic_get("from")
-        assert "1 unacknowledged message" in scene.rmqha("queue move from to")
+        assert "1 unacknowledged message" in scene.rmqha("queue move from to", 3)
         assert "1 unacknowledged message" in scene.rmqha("queue delete from --if-empty --yes", 65)
         scene.holds({"from": 0, "to": 2})
 
