@@ -25,7 +25,7 @@ COMMANDS = {
     "upstream": "setup set upstream up max-hops=3",
     "exchange": "setup set exchange x alternate-exchange=amq.fanout --replace",
     "queue": "setup set queue q x-max-length=7 --replace",
-    "apply": "setup apply FILE",
+    "apply": "setup apply FILE --all-vhosts",
     "policy": "policy set p --add max-length-bytes=1000000",
     "in-place": f"{MIGRATE} --in-place",
     "to-vhost": f"{MIGRATE} --to-vhost b",
