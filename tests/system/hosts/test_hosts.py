@@ -142,7 +142,7 @@ def test_hosts_that_never_ran_rabbitmq_become_a_secure_cluster(site):
     assert "1 difference" in site.rmqha("cluster status prod.toml", exits=1)
 
 
-def test_a_reinstalled_node_loses_its_new_messages_only_after_a_warning(site, version):
+def test_a_reinstalled_node_loses_its_new_messages_only_with_consent(site, version):
     reinstalled, *_ = site.three_nodes(version)
     site.declare("rabbit2", "jobs", "quorum")
     site.publish("rabbit2", "jobs", 50)
@@ -157,7 +157,7 @@ def test_a_reinstalled_node_loses_its_new_messages_only_after_a_warning(site, ve
     site.rmqha("failover recover rabbit1", exits=64)
     assert reinstalled.lengths() == {"jobs": 9}
 
-    taken = site.rmqha.json("failover recover rabbit1 --yes --deadline 20m")["steps"]
+    taken = site.rmqha.json("failover recover rabbit1 --yes --accept lost-queues --deadline 20m")["steps"]
     assert [step["step"] for step in taken] == [step["step"] for step in planned]
     site.expect_messages("rabbit1", {"jobs": 50})
 
