@@ -116,9 +116,9 @@ void check_nothing_unexplained(json const& result)
                                          overall.at("returned").get<int>() + account.at("in_doubt").get<int>());
     CHECK(account.at("lost") == 0);
     CHECK((account.at("duplicated") == 0 || result.at("reconnects") > 0));
-    CHECK((overall.at("consumed").get<int>() - account.at("duplicated").get<int>() <=
-               overall.at("published").get<int>() ||
-           overall.at("published") == 0));
+    auto const distinct = overall.at("consumed").get<int>() - account.at("duplicated").get<int>();
+    CHECK(distinct >= overall.at("confirmed").get<int>() - account.at("left").get<int>());
+    CHECK((distinct <= overall.at("published").get<int>() || overall.at("published") == 0));
     CHECK(account.at("unreachable") == 0);
 }
 
