@@ -9,12 +9,13 @@ from lab.proxy import Proxy, as_it_comes
 @dataclasses.dataclass
 class Cost:
     requests: list = dataclasses.field(default_factory=list)  # over HTTP: method and path
-    answers: list = dataclasses.field(default_factory=list)  # the sizes of the pieces that came back
+    answers: dict = dataclasses.field(default_factory=dict)  # the size of the largest answer to each
     connections: list = dataclasses.field(default_factory=list)  # over AMQP
 
     @property
     def bytes(self):
-        return sum(self.answers)
+        """A request that is repeated counts once: how often a command polls depends on the broker's speed."""
+        return sum(self.answers.values())
 
 
 class Meter:
@@ -23,8 +24,8 @@ class Meter:
     def __init__(self, cluster, round_trip=0):
         self.cluster, self.delay, self.cost = cluster, round_trip / 2, Cost()
         self.amqp = Proxy(cluster.port, self._amqp, self._delayed)
-        self.management = Proxy(cluster.management_port, self._requests, self._answers)
-        self.prometheus = Proxy(cluster.nodes[0]["prometheus_port"], self._requests, self._answers)
+        self.management = self._http(cluster.management_port)
+        self.prometheus = self._http(cluster.nodes[0]["prometheus_port"])
 
     def __enter__(self):
         return self
@@ -51,12 +52,23 @@ class Meter:
         self.cost.connections.append(stream)
         return self._delayed(stream)
 
-    def _requests(self, stream):
-        for piece in self._delayed(stream):
-            self.cost.requests += [line.decode() for line in re.findall(rb"^([A-Z]+ /\S*) HTTP/1", piece, re.MULTILINE)]
-            yield piece
+    def _http(self, port):
+        latest = {}  # by connection: its request, and the bytes of the answer so far
 
-    def _answers(self, stream):
-        for piece in self._delayed(stream):
-            self.cost.answers.append(len(piece))
-            yield piece
+        def requests(stream):
+            for piece in self._delayed(stream):
+                for line in re.findall(rb"^([A-Z]+ /\S*) HTTP/1", piece, re.MULTILINE):
+                    self.cost.requests.append(line.decode())
+                    latest[proxy.connection_of(stream)] = line.decode(), 0
+                yield piece
+
+        def answers(stream):
+            connection = proxy.connection_of(stream)
+            for piece in self._delayed(stream):
+                request, size = latest[connection]
+                latest[connection] = request, size + len(piece)
+                self.cost.answers[request] = max(self.cost.answers.get(request, 0), size + len(piece))
+                yield piece
+
+        proxy = Proxy(port, requests, answers)
+        return proxy

@@ -25,6 +25,10 @@ class Proxy:
         """The connections that are open now carry nothing from now on."""
         self.frozen = set(self.sockets)
 
+    def connection_of(self, stream):
+        """A number that is the same for both directions."""
+        return [end.fileno() for end in self.sockets[1:]].index(stream.fileno()) // 2
+
     def stop(self):
         self._hang_up(*self.sockets)
 

@@ -15,6 +15,7 @@ from system.costs.cases import CASES, CHANNELS, OTHERS, QUEUES, VHOSTS
 MANY = 300
 SPARE_BYTES = 10_000  # samples come and go; but anything that is listed takes more than 50 bytes for each of MANY
 SPARE_REQUESTS = 3
+SPARE_REPEATS = MANY // 5  # polls come and go
 
 
 def declare_many(vhost, count):
@@ -116,6 +117,7 @@ def test_the_cost_does_not_grow(costs, version, case):
     print(*collections.Counter(many.requests).items(), sep="\n")
     for way, ((result, few), (later, many)) in costs[case.line].items():
         assert (result.code, later.code) == (expected, expected), f"{way}:\n{result}\n{later}"
-        assert len(many.requests) <= len(few.requests) + SPARE_REQUESTS, way
+        assert len(set(many.requests)) <= len(set(few.requests)) + SPARE_REQUESTS, way
+        assert len(many.requests) <= len(few.requests) + SPARE_REPEATS, way
         assert len(many.connections) <= len(few.connections) + SPARE_REQUESTS, way
         assert way in case.grows or many.bytes <= few.bytes + SPARE_BYTES, way
