@@ -168,9 +168,9 @@ Snapshot take_snapshot(session::Session& session, SnapshotOptions const& options
     }
     auto snapshot = snapshots.take(deadline);
     if (options.logs && !why_not_reached(snapshot)) {
-        constexpr auto k_log_time = std::chrono::seconds(3);
-        add_recent_logs(snapshot, *options.logs,
-                        options.logs->is_required ? deadline : std::min(deadline, session.clock.now() + k_log_time),
+        auto const now = session.clock.now();
+        auto const share = std::max<base::Duration>(std::chrono::seconds(3), (deadline - now) / 3);
+        add_recent_logs(snapshot, *options.logs, options.logs->is_required ? deadline : std::min(deadline, now + share),
                         session.stop);
     }
     snapshot.took = session.clock.now() - start;
