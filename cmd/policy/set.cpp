@@ -9,7 +9,9 @@
 #include "base/shell.hpp"
 #include "config/configuration.hpp"
 #include "output/json.hpp"
+#include "policy/changing.hpp"
 #include "policy/pattern.hpp"
+#include "session/lock.hpp"
 #include "session/tags.hpp"
 #include "topology/pitfalls.hpp"
 
@@ -275,6 +277,7 @@ ExitStatus set(Context& context, SetOptions const& options)
         session::Management api(context, policy::k_policy_time);
         return put_policy(context, api, wanted, options.consent);
     }
+    auto const lock = context.dry_run() ? nullptr : policy::lock_policy(context, named);
     session::Management api(context, policy::k_policy_time);
     auto const there = policy::get_policy(api, named);
     if (!there && !options.pattern) {

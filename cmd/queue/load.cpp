@@ -24,6 +24,7 @@ ExitStatus load_file(Context& context, LoadArguments const& arguments)
     options.file = arguments.file;
     options.is_vhost_chosen = context.is_typed("--vhost");
     options.accepted = context.accepted();
+    options.preview = context.dry_run();
     if (arguments.check) {
         answer_contents(context, arguments.file, dump::checked_contents(context, options));
         return base::ExitCode::ok;

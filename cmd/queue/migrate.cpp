@@ -10,8 +10,10 @@
 #include "migration/collect.hpp"
 #include "migration/in_place.hpp"
 #include "migration/permissions.hpp"
+#include "migration/run.hpp"
 #include "policy/requests.hpp"
 #include "session/identity.hpp"
+#include "session/lock.hpp"
 #include "session/management.hpp"
 
 #include <fmt/format.h>
@@ -212,6 +214,7 @@ ExitStatus migrate(Context& context, MigrateOptions options)
         check_target(context, context, other.emplace(context, options.way.target, context.stop));
     }
     auto* const target = other ? &*other : nullptr;
+    auto const lock = options.plan || context.dry_run() ? nullptr : migration::lock_vhost(context);
     auto facts = facts_for(context, target, options);
     auto const begun = choose(context, options.choice, facts);
     if (facts.queues.empty() && begun.empty() && !options.way.rollback) {
@@ -220,9 +223,12 @@ ExitStatus migrate(Context& context, MigrateOptions options)
     auto const plan = options.way.rollback && options.way.in_place ? plan_of_undoing(facts, begun, options.accepted)
                                                                    : checked_plan(context, facts, options);
     if (!options.plan) {
-        return run_migration(
-            context,
-            {.plan = plan, .way = options.way, .target = target, .begun = begun, .accepted = context.accepted()});
+        return run_migration(context, {.plan = plan,
+                                       .way = options.way,
+                                       .target = target,
+                                       .begun = begun,
+                                       .accepted = context.accepted(),
+                                       .lock = lock.get()});
     }
     MigrationReport report;
     add_plan(context, report, facts, plan);

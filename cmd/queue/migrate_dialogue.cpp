@@ -268,11 +268,8 @@ ExitStatus run_migration(Context& context, PlannedMigration const& planned)
     bool const saves = backup && dump::check_backup(context, *backup);
     MigrationTotals totals{.queues = queues.size(), .counts_messages = way.elsewhere() && !way.prepare};
     migration::Run run(
-        context, std::move(journal), mover_for(console, planned, totals),
+        context, planned.lock, std::move(journal), mover_for(console, planned, totals),
         [&](std::string const& queue, char const* outcome) { answer_outcome(context, totals, queue, outcome); });
-    if (!context.dry_run()) {
-        run.lock();
-    }
     bool is_first = true;
     auto const plan = [&] {
         if (way.in_place) {
@@ -283,7 +280,10 @@ ExitStatus run_migration(Context& context, PlannedMigration const& planned)
                                           queues, planned.plan.workload);
             console.note(fmt::format("keep the consumers stopped for about {}", base::format_duration(time)));
         }
-        return ChangePlan{.question = migration_question(queues, way)};
+        return ChangePlan{.question = migration_question(queues, way),
+                          .obstacles = way.in_place && planned.lock != nullptr
+                                           ? migration::lock_obstacles(*planned.lock)
+                                           : std::vector<topology::Obstacle>{}};
     };
     auto const preview = [&] {
         for (auto const& queue : queues) {

@@ -4,6 +4,7 @@
 #include "cmd/queue/migrate_page.hpp"
 
 #include "migration/plan.hpp"
+#include "session/lock.hpp"
 #include "session/other_session.hpp"
 
 #include <optional>
@@ -32,6 +33,7 @@ struct PlannedMigration {
     session::Session* target;              ///< null: in place
     std::vector<std::string> const& begun; ///< queues whose replacement in place was interrupted
     std::set<std::string> accepted;
+    session::Lock* lock; ///< null in a dry run
 };
 
 /// Adds the plan of one vhost.

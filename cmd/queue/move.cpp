@@ -6,6 +6,7 @@
 #include "cmd/queue/reading.hpp"
 
 #include "session/identity.hpp"
+#include "session/lock.hpp"
 #include "session/other_session.hpp"
 #include "transfer/match_counter.hpp"
 
@@ -69,6 +70,7 @@ ExitStatus run(Context& context, MoveOptions const& options)
     order.full_timeout = std::chrono::minutes(1);
     order.keys = options.replaces_keys ? transfer::Keys::replaced : transfer::Keys::as_needed;
     order.keeps_intact = !order.copy;
+    order.stands_alone = true;
     order.preview = context.dry_run();
     order.accepted = context.accepted();
     session::OtherSession there(context, options.target, context.stop);
@@ -98,6 +100,8 @@ ExitStatus run(Context& context, MoveOptions const& options)
         warn_of_differences(console, move.report());
         try {
             move.run(progress_line(console, order.window));
+        } catch (session::LockTaken const&) {
+            throw;
         } catch (...) {
             console.answer(report_text(move.report(), context.format()));
             throw;

@@ -7,11 +7,20 @@ namespace rmqha::management {
 /// The queue that the failover controllers of a vhost share.
 inline constexpr char const* k_failover_queue = "rmqha.failover";
 
-/// Whether rmqha has declared the queue for its own messages: a token, a probe or a test load.
+/// Held while queues of the vhost are migrated or replaced. One permission covers it and the relays of a move.
+inline constexpr char const* k_queues_lock = "rmqha.move.lock.queues";
+
+/// Whether the queue is a session::Lock. It has no messages, and plans leave it out.
+inline bool is_lock_queue(std::string_view name)
+{
+    return name.starts_with("rmqha.") && name.contains(".lock.");
+}
+
+/// Whether rmqha has declared the queue for itself: a token, a probe, a test load or a lock.
 inline bool is_own_queue(std::string_view name)
 {
     return name == k_failover_queue || name.starts_with("rmqha.drill.") || name.starts_with("rmqha.bench.") ||
-           name.starts_with("rmqha.end-to-end.");
+           name.starts_with("rmqha.end-to-end.") || is_lock_queue(name);
 }
 
 } // namespace rmqha::management

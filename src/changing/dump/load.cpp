@@ -78,6 +78,10 @@ Load::Load(session::Session& session, LoadOptions options)
       m_amqp(session, {.command = "queue load"})
 {
     check_choice();
+    if (!m_options.preview) { // before the progress of an earlier run is read
+        m_lock.emplace(session, session::LockOptions{
+                                    .name = lock_name(), .command = "queue load", .subject = m_options.file.string()});
+    }
     auto const& sections = m_contents.sections;
     for (std::size_t i = 0; i < sections.size(); ++i) {
         bool const wanted = m_options.from.empty() ? sections.size() == 1 || sections[i].totals.messages > 0
@@ -88,6 +92,15 @@ Load::Load(session::Session& session, LoadOptions options)
     }
     m_amqp.disconnect();
     check_interruption();
+}
+
+/// The same whether or not the only queue of the file is named.
+std::string Load::lock_name() const
+{
+    auto const& sections = m_contents.sections;
+    bool const is_single = sections.size() == 1;
+    auto const& from = is_single ? sections.front().header.queue.name : m_options.from;
+    return transfer::lock_name(m_contents.header.id + from, m_options.to.empty() ? from : m_options.to);
 }
 
 void Load::check_choice() const

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "dump/section_load.hpp"
+#include "session/lock.hpp"
 
 #include <deque>
 #include <vector>
@@ -20,8 +21,8 @@ std::string resuming_command(session::Session& session, LoadOptions const& optio
 /// A dump file into queues of the session's vhost. Not thread-safe.
 class Load {
 public:
-    /// Checks the whole file, looks at the targets, and changes nothing. Throws Error when the file is damaged, a queue
-    /// is missing, or `resume` and `restart` do not fit what an earlier run has left.
+    /// Checks the whole file, takes its lock, and looks at the targets. Throws Error when the file is damaged or is
+    /// being loaded, a queue is missing, or `resume` and `restart` do not fit what an earlier run has left.
     Load(session::Session& session, LoadOptions options);
 
     /// One for each chosen section; what was done so far.
@@ -32,12 +33,14 @@ public:
     void run(std::function<transfer::MoveProgress()> const& progress);
 
 private:
+    std::string lock_name() const;
     void check_choice() const;
     void check_interruption() const;
 
     session::Session& m_session;
     LoadOptions const m_options;
     dumpfile::Contents const m_contents;
+    std::optional<session::Lock> m_lock;
     session::Amqp m_amqp;
     std::deque<SectionLoad> m_sections;
 };

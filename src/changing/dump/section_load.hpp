@@ -17,6 +17,7 @@ struct LoadOptions {
     bool resume = false;  ///< continue an interrupted load
     bool restart = false; ///< forget one
     bool replaces_keys = false;
+    bool preview = false;        ///< it will not run
     bool is_vhost_chosen = true; ///< else it must be the one that the file is from
     double rate = 0;             ///< messages per second; 0: as fast as possible
     std::uint16_t window = 1000;

@@ -83,7 +83,12 @@ session::Session& BrokerVhost::session_for(std::string_view queue) const
 base::Failures BrokerVhost::run(std::size_t count, base::Job const& job)
 {
     m_runs_alone = count == 1 || m_order == session::Workers::Order::kept;
-    return m_workers.run(count, m_order, job);
+    return m_workers.run(count, m_order, [&](std::size_t index) {
+        if (m_lock != nullptr) {
+            m_lock->require_held();
+        }
+        job(index);
+    });
 }
 
 base::TimePoint BrokerVhost::now()

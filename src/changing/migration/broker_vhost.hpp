@@ -4,6 +4,7 @@
 #include "migration/plan.hpp"
 #include "migration/queue_counter.hpp"
 #include "migration/vhost_client.hpp"
+#include "session/lock.hpp"
 #include "session/workers.hpp"
 #include "topology/waiting.hpp"
 
@@ -37,6 +38,8 @@ public:
     /// they are bound. Changes nothing.
     void require_permissions(std::vector<std::string> const& queues);
 
+    /// From now on each job of run() fails if this lock is lost.
+    void keep_to(session::Lock* lock) { m_lock = lock; }
     /// For the next calls of run(). A move shows its progress only when it runs alone.
     void set_order(session::Workers::Order order) { m_order = order; }
     Pass move_to(BrokerVhost& target, Mover::Queues const& queues, Expect expect);
@@ -65,6 +68,7 @@ private:
     Workload const& m_workload;
     std::string const m_vhost;
     session::Workers::Order m_order = session::Workers::Order::any;
+    session::Lock* m_lock = nullptr;
     std::atomic<bool> m_runs_alone = true;
     QueueCounter m_counter;
 };

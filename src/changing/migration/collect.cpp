@@ -123,7 +123,7 @@ Facts get_facts(session::Session& source, Mode mode)
             own.reset();
         }
         if (auto const most = read_limit(api.get("/api/vhost-limits/" + base::percent_encoded(vhost)), "max-queues")) {
-            facts.queue_room = *most - std::min<std::uint64_t>(*most, facts.source.queues.size());
+            facts.queue_room = *most - std::min<std::uint64_t>(*most, facts.source.queues.size() + 1); // and its lock
         }
     }
     if (mode != Mode::elsewhere) {

@@ -3,10 +3,11 @@
 #include "base/first_few.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
+#include "management/own_queues.hpp"
 #include "migration/broker_vhost.hpp"
 #include "migration/own_messages.hpp"
 #include "output/console.hpp"
-#include "procedure/lock.hpp"
+#include "session/lock.hpp"
 #include "transfer/expiry_guard.hpp"
 #include "transfer/queue_facts.hpp"
 
@@ -132,18 +133,36 @@ std::vector<std::string> ready_queues(Plan const& plan)
     return ready;
 }
 
-Run::Run(session::Session& source, procedure::Journal journal, Mover mover, Outcome outcome)
-    : m_source(source), m_journal(std::move(journal)), m_mover(std::move(mover)), m_outcome(std::move(outcome))
+std::unique_ptr<session::Lock> lock_vhost(session::Session& source)
 {
+    return std::make_unique<session::Lock>(
+        source, session::LockOptions{.name = management::k_queues_lock,
+                                     .command = "queue migrate",
+                                     .subject = fmt::format("vhost \"{}\"", source.settings().vhost)});
 }
 
-void Run::lock()
+std::vector<topology::Obstacle> lock_obstacles(session::Lock const& lock)
 {
-    auto places = config::labels(m_source.settings().nodes);
-    for (auto& place : places) { // not the nodes themselves: they may have to be recovered meanwhile
-        place += fmt::format(", vhost \"{}\"", m_source.settings().vhost);
+    auto const& refusal = lock.refusal();
+    if (!refusal) {
+        return {};
     }
-    m_locks = procedure::lock_out_others(base::state_home() / "failover", places);
+    return {
+        {.key = "no-lock",
+         .text = fmt::format("a second migration at the same time would lose messages, and cannot be locked out: {}",
+                             refusal->what()),
+         .remedy = refusal->code() == base::ExitCode::denied
+                       ? "Grant configure on ^rmqha\\.move\\., or make sure that no other migration runs."
+                       : "Raise the limit, or make sure that no other migration runs."}};
+}
+
+Run::Run(session::Session& source, session::Lock* lock, procedure::Journal journal, Mover mover, Outcome outcome)
+    : m_source(source),
+      m_journal(std::move(journal)),
+      m_mover(std::move(mover)),
+      m_outcome(std::move(outcome)),
+      m_lock(lock)
+{
 }
 
 void Run::record(char const* step, std::string const& subject, std::function<void()> const& work)
@@ -192,6 +211,7 @@ bool Run::run_batches(Replacing const& replacing, Plan const& plan, std::vector<
 {
     auto workers = workers_for(m_source, plan);
     BrokerVhost vhost(workers, m_source, m_mover, plan.workload);
+    vhost.keep_to(m_lock);
     vhost.require_permissions(queues);
     vhost.declare(plan.declarations);
     if (plan.workload.default_exchange_used == false) {

@@ -1,16 +1,27 @@
 #pragma once
 
-#include "base/file.hpp"
 #include "migration/in_place.hpp"
 #include "migration/mover.hpp"
 #include "migration/plan.hpp"
 #include "procedure/journal.hpp"
 
 #include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
+namespace rmqha::session {
+class Lock;
+}
+
 namespace rmqha::migration {
+
+/// Keeps other runs out of the vhost. Take it before the facts are read, which another run would change. Throws
+/// session::LockTaken.
+std::unique_ptr<session::Lock> lock_vhost(session::Session& source);
+
+/// For a run in place that the broker has refused its lock: two at once would lose messages.
+std::vector<topology::Obstacle> lock_obstacles(session::Lock const& lock);
 
 /// The queues whose messages the plan lets be moved now, in its order. Throws Error(no), which names the first
 /// objection, when others are not ready; those that stay classic or are down do not count. Pure.
@@ -23,10 +34,9 @@ using Outcome = std::function<void(std::string const& queue, char const* outcome
 /// whether they have seen that no message stayed behind.
 class Run {
 public:
-    Run(session::Session& source, procedure::Journal journal, Mover mover, Outcome outcome);
+    /// `lock` is null in a dry run.
+    Run(session::Session& source, session::Lock* lock, procedure::Journal journal, Mover mover, Outcome outcome);
 
-    /// Keeps other runs out of the vhost from now on. Throws Error(unavailable) when one is at work.
-    void lock();
     /// Throws Error(no) when one of these queues that has this type has consumers, or messages that a client still
     /// works on.
     void check_unused(Plan const& plan, std::vector<std::string> const& queues, char const* type);
@@ -68,7 +78,7 @@ private:
     procedure::Journal m_journal;
     Mover m_mover;
     Outcome m_outcome;
-    std::vector<base::FileLock> m_locks;
+    session::Lock* m_lock;
 };
 
 } // namespace rmqha::migration

@@ -1,7 +1,9 @@
 #include "setup/changer.hpp"
 
+#include "management/own_queues.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
+#include "session/lock.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pending.hpp"
 #include "setup/rights.hpp"
@@ -12,6 +14,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <list>
 
 namespace rmqha::setup {
 
@@ -41,6 +44,36 @@ SetupComparison rest_of(SetupComparison const& first, Plan const& plan, ClusterS
         }
     }
     return left;
+}
+
+/// A second run would delete what the first has just declared, and the bindings that it has restored.
+std::list<session::Lock> lock_replacing(session::Session& session, Plan const& plan)
+{
+    std::set<std::string> vhosts;
+    for (auto const& change : plan.changes) {
+        if (change.action == Action::replace) {
+            vhosts.insert(subject(change).vhost);
+        }
+    }
+    std::list<session::Lock> locks;
+    for (auto const& vhost : vhosts) {
+        locks.emplace_back(session, session::LockOptions{.name = management::k_queues_lock,
+                                                         .command = "setup",
+                                                         .subject = fmt::format("vhost \"{}\"", vhost),
+                                                         .vhost = vhost,
+                                                         .needs_amqp = false});
+    }
+    return locks;
+}
+
+/// Those that another run has replaced since the plan was made.
+void drop_replaced(Plan& plan, Plan const& now)
+{
+    std::set<Identity> open;
+    std::ranges::transform(now.changes, std::inserter(open, open.end()), subject);
+    std::erase_if(plan.changes, [&](Change const& change) {
+        return change.action == Action::replace && !open.contains(subject(change));
+    });
 }
 
 void drop_spared(Plan& plan, Reasons const& spared)
@@ -117,6 +150,7 @@ std::vector<Refusal> carry_out(session::Session& session, session::Management& a
 {
     options.version = state.version;
     options.is_tenant = state.tenant.has_value();
+    auto const locks = lock_replacing(session, compared.plan);
     auto spared = try_replacements(session, api, compared.plan, state);
     for (auto& [id, reason] : spared) {
         reason.insert(0, "not replaced, because the new declaration fails: ");
@@ -133,6 +167,7 @@ std::vector<Refusal> carry_out(session::Session& session, session::Management& a
     auto plan = compared.plan;
     if (std::ranges::count(plan.changes, Action::replace, &Change::action) > 0) {
         refresh(); // clients may have bound more while the question was open
+        drop_replaced(plan, compare_setups(compared.desired, state, options).plan);
         auto changes = plan;
         drop_spared(changes, spared);
         plan.lost = lost_with(changes.changes, compared.desired, state.setup);

@@ -23,6 +23,7 @@ public:
     ~Site();
 
     std::string const& name() const noexcept { return m_name; }
+    std::string const& command() const noexcept { return m_command; }
     /// `site "east"`.
     std::string title() const;
     /// rmqha's login, as the broker knows it.

@@ -78,10 +78,15 @@ private:
         }
         m_pair.require_member(m_pair.standby());
         m_pair.require_member(m_pair.active());
-        if (!m_lock) {
-            m_lock = Lock::try_acquire(m_pair.standby(), *m_record.vhosts.begin(), k_run_lock);
+        try {
+            if (!m_lock) {
+                m_lock = lock_site(m_pair.standby(),
+                                   {.name = k_run_lock, .vhost = *m_record.vhosts.begin(), .patience = {}});
+            }
+        } catch (session::LockTaken const&) {
+            return {"waiting", "waiting: another instance is trimming"};
         }
-        return m_lock ? trim() : TrimEvent{"waiting", "waiting: another instance is trimming"};
+        return trim();
     }
 
     TrimEvent fence_lost_site()
@@ -141,7 +146,7 @@ private:
     Pair& m_pair;
     TrimOptions m_options;
     Record m_record;
-    std::unique_ptr<Lock> m_lock;
+    std::unique_ptr<session::Lock> m_lock;
     std::map<std::string, VhostTrimmer> m_vhosts;
 };
 

@@ -29,7 +29,7 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
       m_target_amqp(there, {.command = fmt::format("queue {}", m_order.verb()), .quiet = true, .unstoppable = true}),
       m_source((m_order.preview ? inspect_queue : inspect_for_reading)(here, m_source_amqp, m_order.from)),
       m_browsing(m_source, mark_path(here.settings(), m_order.from)),
-      m_router(there, m_target_amqp, fmt::format("{}/{}", m_source.vhost, m_order.from), [this] { return model(); }),
+      m_router(there, m_target_amqp, source_name(), [this] { return model(); }),
       m_report{.copy = m_order.copy, .from = {m_order.from, m_source.vhost, {}}, .to = {}}
 {
     m_report.retry = m_order.retry;
@@ -50,6 +50,14 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
         find_differences();
     }
     m_source_amqp.disconnect();
+}
+
+/// Runs that do not exclude each other must not share a relay.
+std::string Move::Run::source_name() const
+{
+    bool const is_foreign = m_order.stands_alone && m_here.settings().context != m_there.settings().context;
+    return fmt::format("{}/{}{}{}", m_source.vhost, m_order.from, m_order.to.empty() ? "\nto origin" : "",
+                       is_foreign ? "\n" + config::cluster_label(m_here.settings()) : "");
 }
 
 void Move::Run::check_source()

@@ -44,6 +44,7 @@ struct MoveOrder {
     std::string origin_header{}; ///< see origin_of()
     /// A message stays if it would lose fields or begin a long delay again, unless that is accepted.
     bool keeps_intact = false;
+    bool stands_alone = false; ///< else it is a step of a caller who has a lock, and counts what stays
     /// Changes the encoded properties of each message; may be null.
     std::string (*edit_properties)(std::string const& encoded) = nullptr;
 

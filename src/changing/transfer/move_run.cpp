@@ -3,6 +3,7 @@
 #include "base/poll.hpp"
 #include "output/console.hpp"
 #include "session/connection.hpp"
+#include "session/lock.hpp"
 #include "session/other_session.hpp"
 #include "transfer/expiry_guard.hpp"
 #include "transfer/unacknowledged.hpp"
@@ -40,6 +41,12 @@ void throw_if_deleted(session::Amqp& amqp, std::string const& queue)
 void Move::Run::run(MoveProgress const& progress)
 {
     topology::refuse(obstacles());
+    std::optional<session::Lock> lock;
+    if (m_order.stands_alone) {
+        lock.emplace(m_there, session::LockOptions{.name = lock_name(source_name(), m_order.to),
+                                                   .command = fmt::format("queue {}", m_order.verb()),
+                                                   .subject = topology::title_of(m_source.object())});
+    }
     bool const kept_by_other =
         m_source.behavior && m_source.behavior->single_active_consumer && m_source.consumers > 0 && !is_endless();
     try {

@@ -37,6 +37,7 @@ private:
     bool accepts(std::string const& key) const { return topology::is_accepted(key, m_order.accepted); }
     bool is_endless() const { return m_order.follow || m_order.until_idle; }
     bool is_selective() const { return !m_order.selection.empty(); }
+    std::string source_name() const;
     topology::Model const* model();
     /// Only with a target.
     Comparison comparison();

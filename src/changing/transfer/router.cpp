@@ -137,6 +137,11 @@ void Router::remove_relays()
     }
 }
 
+std::string lock_name(std::string const& source, std::string const& to)
+{
+    return fmt::format("{}lock.{:016x}", k_relay_prefix, base::digest(to, base::digest(source)));
+}
+
 void remove_relay(session::Session& target, RelayedMove const& move)
 {
     session::Amqp amqp(target, {.command = "queue move", .quiet = true});

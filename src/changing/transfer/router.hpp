@@ -81,6 +81,10 @@ private:
     std::unordered_map<std::string, bool> m_names; ///< keys that the broker was asked about
 };
 
+/// The name of the lock of a run: `source` as for its Router, `to` empty for several targets. A second run would publish
+/// the messages again, or remove the relays of the first. A user who is refused this lock cannot have relays either.
+std::string lock_name(std::string const& source, std::string const& to);
+
 struct RelayedMove {
     std::string source_vhost;
     std::string from;

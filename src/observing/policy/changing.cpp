@@ -1,9 +1,11 @@
 #include "policy/changing.hpp"
 
+#include "base/digest.hpp"
 #include "base/file.hpp"
 #include "output/console.hpp"
 #include "policy/refusal.hpp"
 #include "policy/requests.hpp"
+#include "session/lock.hpp"
 
 #include <fmt/format.h>
 
@@ -13,6 +15,16 @@ namespace rmqha::policy {
 
 using base::Error;
 using base::ExitCode;
+
+std::unique_ptr<session::Lock> lock_policy(session::Session& session, Policy const& policy)
+{
+    return std::make_unique<session::Lock>(
+        session, session::LockOptions{.name = fmt::format("rmqha.policy.lock.{:016x}", base::digest(title_of(policy))),
+                                      .command = "policy set",
+                                      .subject = title_of(policy),
+                                      .patience = std::chrono::seconds(10),
+                                      .needs_amqp = false});
+}
 
 void warn_of_lost(session::Session& session, std::vector<Change> const& changes, Rules const& rules)
 {

@@ -1,18 +1,22 @@
 #pragma once
 
-#include "session/session.hpp"
-
 #include "policy/export.hpp"
 #include "policy/plan.hpp"
+#include "session/session.hpp"
 
+#include <memory>
 #include <string>
 #include <vector>
 
 namespace rmqha::session {
+class Lock;
 class Management;
 } // namespace rmqha::session
 
 namespace rmqha::policy {
+
+/// For reading a policy and writing it back: runs at the same time take turns. Throws session::LockTaken.
+std::unique_ptr<session::Lock> lock_policy(session::Session& session, Policy const& policy);
 
 // How `policy apply` makes its changes, and keeps a way back.
 

@@ -5,6 +5,7 @@
 #include "base/not_found.hpp"
 #include "base/stop.hpp"
 #include "management/fields.hpp"
+#include "management/own_queues.hpp"
 #include "output/console.hpp"
 #include "policy/export.hpp"
 #include "policy/refusal.hpp"
@@ -130,7 +131,9 @@ std::vector<PolicyQueue> get_queues(session::Management& api, std::optional<std:
 {
     auto answer = management::read_policy_queues(api.get(within(management::path::k_queues, vhost)));
     check_vhost(management::problem_of(answer), vhost);
-    return api.value(std::move(answer), "queues");
+    auto queues = api.value(std::move(answer), "queues");
+    std::erase_if(queues, [](PolicyQueue const& one) { return management::is_lock_queue(one.name); });
+    return queues;
 }
 
 Checkpoint checkpoint_of(session::Session& session, session::Management const& api)

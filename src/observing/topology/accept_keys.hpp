@@ -40,6 +40,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "max-priority",
                                                                        "message-size",
                                                                        "name",
+                                                                       "no-lock",
                                                                        "plugin-queue",
                                                                        "policy",
                                                                        "prefetch",

@@ -3,6 +3,7 @@
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "management/fields.hpp"
+#include "management/own_queues.hpp"
 #include "management/problem.hpp"
 #include "management/request.hpp"
 #include "policy/requests.hpp"
@@ -113,7 +114,9 @@ management::Answer<std::vector<Queue>> read_queues(http::Result const& result)
     }
     if (auto* const queues = std::get_if<std::vector<Queue>>(&answer)) {
         std::set<std::string> seen;
-        std::erase_if(*queues, [&](Queue const& one) { return !seen.insert(one.name).second; });
+        std::erase_if(*queues, [&](Queue const& one) {
+            return !seen.insert(one.name).second || (one.exclusive && management::is_lock_queue(one.name));
+        });
     }
     return answer;
 }
