@@ -194,6 +194,8 @@ health::Finding state_file_trouble(Error const& error)
 struct Memory {
     std::string key; ///< of its state in the file; empty: it goes by itself
     bool changed = true;
+    bool has_turn = true; ///< to run the commands
+    std::optional<base::FileLock> turn{};
 };
 
 /// What counts, by what earlier runs saw. Without its state file a check goes by this run alone, and says so. Throws
@@ -216,6 +218,8 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
     try {
         health::CheckStateFile file(options.state_file, context.dry_run() ? health::CheckStateFile::Access::read_only
                                                                           : health::CheckStateFile::Access::read_write);
+        Memory memory{.key = key};
+        memory.has_turn = options.alerts.commands.empty() || file.take_turn(key, memory.turn);
         auto judgement = file.judge(key, findings, report.snapshot ? &*report.snapshot : nullptr, judging,
                                     deadline_of(context, options));
         report.findings = std::move(judgement.counting);
@@ -230,7 +234,8 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
         if (report.score && report.state() == Severity::critical) {
             health::count_critical(*report.score); // what could not be asked now may have been critical before
         }
-        return {.key = key, .changed = judgement.changed};
+        memory.changed = judgement.changed;
+        return memory;
     } catch (Error const& error) {
         report.findings = std::move(findings);
         report.findings.push_back(state_file_trouble(error));
@@ -352,6 +357,8 @@ ExitStatus check(Context& context, CheckOptions const& options)
     }
     if (context.dry_run()) {
         note_withheld(context.console, options);
+    } else if (!memory.has_turn) {
+        context.console.detail("an earlier check is still running its commands; the next one tells the news");
     } else {
         tell(context, options, memory.key, report, deadline);
     }

@@ -1,5 +1,6 @@
 #include "health/check_state_file.hpp"
 
+#include "base/digest.hpp"
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "flow/collect.hpp"
@@ -72,6 +73,24 @@ Judgement CheckStateFile::judge(std::string const& cluster, std::vector<Finding>
         base::rewrite_file(m_path, to_text(states, options.now));
     }
     return judgement;
+}
+
+bool CheckStateFile::take_turn(std::string const& cluster, std::optional<base::FileLock>& turn)
+{
+    require_regular();
+    try {
+        if (m_access == Access::read_write) {
+            turn.emplace(fmt::format("{}.{:016x}.lock", m_path.string(), base::digest(cluster)),
+                         std::chrono::steady_clock::now());
+        }
+        return true;
+    } catch (base::Error const& error) {
+        if (error.code() != base::ExitCode::timeout) {
+            throw;
+        }
+        m_access = Access::read_only;
+        return false;
+    }
 }
 
 CheckState CheckStateFile::recall(std::string const& cluster) const

@@ -1,8 +1,10 @@
 #pragma once
 
+#include "base/file.hpp"
 #include "health/check_state.hpp"
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,6 +31,11 @@ public:
     /// until the deadline, locked.
     Judgement judge(std::string const& cluster, std::vector<Finding> findings, Snapshot const* snapshot,
                     JudgeOptions const& options, base::TimePoint deadline);
+
+    /// For a run that has commands to tell. While an earlier run of `cluster` is still telling its own, this one would
+    /// tell them again: then it returns false, and keeps nothing, so that the next run finds the same news. `turn` is
+    /// to be held until all is told.
+    bool take_turn(std::string const& cluster, std::optional<base::FileLock>& turn);
 
     /// What earlier runs of `cluster` have seen. Empty when the file is of no use: judge() tells why.
     CheckState recall(std::string const& cluster) const;
