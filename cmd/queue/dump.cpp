@@ -1,6 +1,7 @@
 #include "cmd/cli/change.hpp"
 #include "cmd/cli/differences.hpp"
 #include "cmd/cli/message_options.hpp"
+#include "cmd/queue/account_page.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/reading.hpp"
 
@@ -64,6 +65,7 @@ void answer_dump(Context& context, DumpOptions const& options, transfer::Scan co
     line += saved.earlier > 0 ? fmt::format(", {} by an earlier run", base::format_count(saved.earlier)) : "";
     line += skipped > 0 ? fmt::format(", {} not selected", base::format_count(skipped)) : "";
     line += options.verify ? ", verified" : "";
+    line += open_items(report.account);
     answer(context, output::escaped(line) + "\n",
            output::document({{"vhost", facts.vhost},
                              {"queue", facts.queue.name},
@@ -75,7 +77,8 @@ void answer_dump(Context& context, DumpOptions const& options, transfer::Scan co
                              {"body_bytes", saved.totals.body_bytes},
                              {"file_bytes", file_size},
                              {"crc32", saved.totals.crc32},
-                             {"complete", report.missed + report.unreadable == 0},
+                             {"complete", report.has_read_all() && report.unreadable == 0},
+                             {"account", account_json(report.account)},
                              {"unreadable", report.unreadable},
                              {"in_use", report.in_use},
                              {"at_delivery_limit", report.dropped.messages},
@@ -104,33 +107,13 @@ base::ExitCode dump_queue(Context& context, DumpOptions const& options)
     answer_dump(context, options, scan, saved, saver.contents().size);
     auto const& report = scan.report();
     note_without_age(context.console, report.tally.without_age);
-    if (report.missed > 0 && scan.facts().is_stream()) {
-        context.console.error("the stream stopped delivering before its end",
-                              "The file has what was read. Check `rmqha queue status`, and dump it again.");
-    } else if (report.missed > 0) {
-        context.console.error(
-            fmt::format("the file lacks {} that the queue had at the start", base::counted(report.missed, "message")),
-            "They expired, went to consumers, or did not come in time. For a complete dump, stop publishers and "
-            "consumers first.");
-    } else if (report.in_use && scan.facts().consumers == 0) {
+    if (report.in_use && scan.facts().consumers == 0) {
         context.console.note("the queue was in use, so the file is not a point in time");
-    }
-    bool const lacks_some = report.unreadable > 0 && !reading.accepted.contains(transfer::Scan::k_unreadable_key);
-    if (lacks_some) {
-        context.console.error("the file lacks " + scan.unreadable_text(),
-                              fmt::format("It has all the others, and can be used. Where that is expected, --accept {} "
-                                          "makes later dumps exit with 0.",
-                                          transfer::Scan::k_unreadable_key));
-    }
-    if (report.in_use && report.held > 0 && !reading.count) {
-        context.console.warn_incomplete(
-            fmt::format("the file lacks {} that other clients hold", base::counted(report.held, "message")));
     }
     if (report.has_stored_offsets) {
         context.console.note("the offsets that consumers have stored in the stream are not in the file");
     }
-    return report.missed > 0 || report.dropped.messages > 0 || lacks_some ? base::ExitCode::partial
-                                                                          : base::ExitCode::ok;
+    return explain_scan(context.console, scan, "dumped");
 }
 
 } // namespace

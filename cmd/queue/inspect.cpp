@@ -1,6 +1,7 @@
 #include "cmd/cli/change.hpp"
 #include "cmd/cli/differences.hpp"
 #include "cmd/cli/message_options.hpp"
+#include "cmd/queue/account_page.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/inspect_page.hpp"
 #include "cmd/queue/reading.hpp"
@@ -70,7 +71,7 @@ base::ExitCode inspect(Context& context, InspectOptions const& options)
         auto const scan = dump::scan_file(context, options.file, reading, visitor);
         answer_inspection(
             context, {.facts = scan.facts, .where = options.where.conditions, .scan = scan.report, .summary = summary});
-        return base::ExitCode::ok;
+        return explain_account(context.console, scan.report.account, {.source = options.file, .verb = "seen"});
     }
     auto scan = scan_of(context, reading);
     if (context.dry_run()) {
@@ -81,19 +82,7 @@ base::ExitCode inspect(Context& context, InspectOptions const& options)
     auto const& report = scan.report();
     answer_inspection(context,
                       {.facts = scan.facts(), .where = options.where.conditions, .scan = report, .summary = summary});
-    if (report.missed > 0) {
-        context.console.warn_incomplete(
-            scan.facts().is_stream()
-                ? "the stream stopped delivering before its end"
-                : fmt::format("not seen: {} that expired, went to consumers, or did not come in time",
-                              base::counted(report.missed, "message")));
-    }
-    if (report.unreadable > 0) {
-        auto const text = "not seen: " + scan.unreadable_text();
-        context.accepted().contains(transfer::Scan::k_unreadable_key) ? context.console.note(text)
-                                                                      : context.console.warn_incomplete(text);
-    }
-    return report.dropped.messages > 0 ? base::ExitCode::partial : base::ExitCode::ok;
+    return explain_scan(context.console, scan, "seen");
 }
 
 } // namespace

@@ -1,5 +1,6 @@
 #include "cmd/queue/inspect_page.hpp"
 
+#include "cmd/queue/account_page.hpp"
 #include "cmd/queue/reading.hpp"
 
 #include "base/json.hpp"
@@ -222,7 +223,8 @@ nlohmann::ordered_json inspection_json(Inspection const& inspection)
                              {"queue", inspection.facts.queue.name},
                              {"where", inspection.where},
                              {"read", scan.tally.read},
-                             {"complete", scan.missed + scan.unreadable == 0},
+                             {"complete", scan.has_read_all() && scan.unreadable == 0},
+                             {"account", account_json(scan.account)},
                              {"unreadable", scan.unreadable},
                              {"in_use", scan.in_use},
                              {"at_delivery_limit", scan.dropped.messages},

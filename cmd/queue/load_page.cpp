@@ -1,6 +1,7 @@
 #include "cmd/queue/load_page.hpp"
 
 #include "cmd/cli/differences.hpp"
+#include "cmd/queue/account_page.hpp"
 #include "cmd/queue/move_page.hpp"
 
 #include "base/units.hpp"
@@ -54,25 +55,26 @@ std::string loaded_line(LoadReport const& report)
     if (transfer.lost == std::uint64_t{0}) {
         line += transfer.may_lack_amqp10_fields() ? ", verified except for AMQP 1.0 fields" : ", verified";
     }
-    return line + "\n";
+    return line + open_items(transfer.account) + "\n";
 }
 
 nlohmann::ordered_json loaded_json(LoadReport const& report)
 {
     auto const& transfer = report.transfer;
     auto const& tally = transfer.tally;
-    bool const stopped = transfer.remaining > 0 && tally.ending == transfer::Ending::complete;
+    bool const stopped = transfer.account.remaining > 0 && tally.ending == transfer::Ending::complete;
     auto json = load_head(report);
     json["loaded"] = tally.done;
     json["failed"] = tally.failed;
     json["maybe_duplicate"] = tally.repeated;
-    json["remaining"] = transfer.remaining;
+    json["remaining"] = transfer.account.remaining;
     json["verified"] = transfer.lost ? nlohmann::ordered_json(*transfer.lost == 0) : nlohmann::ordered_json(nullptr);
     json["reconnects"] = transfer.reconnects;
     json["elapsed_ms"] = base::in_ms(transfer.elapsed);
     json["first_failure"] = tally.failed > 0 ? nlohmann::ordered_json(tally.first_failure) : nlohmann::ordered_json();
     json["ending"] = tally.failed > 0 ? "failed" : stopped ? "stopped" : name_of(tally.ending);
     json["altered"] = alterations_json(transfer);
+    json["account"] = account_json(transfer.account);
     return json;
 }
 
@@ -96,13 +98,13 @@ bool explain_stop(output::Console& console, LoadReport const& report, std::strin
 {
     auto const& transfer = report.transfer;
     auto const target = title_of(transfer.to.value());
-    auto const rest = base::counted(transfer.remaining, "message");
+    auto const rest = base::counted(transfer.account.remaining, "message");
     if (transfer.tally.ending == transfer::Ending::target_drops) {
         console.error(fmt::format("{} holds fewer messages than it has confirmed", target),
                       "A length limit or TTL may have dropped some. If this is expected, add --accept unknown-target.");
         return true;
     }
-    if (transfer.remaining == 0) {
+    if (transfer.account.remaining == 0) {
         return false;
     }
     if (transfer.tally.ending == transfer::Ending::target_full) {
@@ -110,13 +112,14 @@ bool explain_stop(output::Console& console, LoadReport const& report, std::strin
                       fmt::format("Make room or raise the limit, then {}.", again));
     } else {
         console.error(fmt::format("message {} could not be loaded into {}: {}; {} not loaded",
-                                  base::format_count(report.messages - transfer.remaining + 1), target,
+                                  base::format_count(report.messages - transfer.account.remaining + 1), target,
                                   transfer.tally.first_failure, rest),
                       transfer.hazard_key.empty()
                           ? fmt::format("Correct the target, then {}.", again)
                           : fmt::format("Correct the target or add --accept {}, then {}.", transfer.hazard_key, again));
     }
-    auto const beyond = transfer::rest_of(report.earlier + transfer.tally.done + transfer.remaining, report.messages);
+    auto const beyond =
+        transfer::rest_of(report.earlier + transfer.tally.done + transfer.account.remaining, report.messages);
     if (beyond > 0) {
         console.warn(fmt::format("the queue took {} behind that place, which --resume publishes again",
                                  base::counted(beyond, "message")));
@@ -167,9 +170,9 @@ void answer_load_preview(Context& context, std::vector<LoadReport> const& report
     std::string page;
     auto queues = nlohmann::ordered_json::array();
     for (auto const& report : reports) {
-        page +=
-            fmt::format("{} load {} {}{}\n", obstacles.empty() ? "would" : "will not",
-                        base::counted(report.transfer.remaining, "message"), load_route(report), earlier_text(report));
+        page += fmt::format("{} load {} {}{}\n", obstacles.empty() ? "would" : "will not",
+                            base::counted(report.transfer.account.remaining, "message"), load_route(report),
+                            earlier_text(report));
         queues.push_back(load_head(report));
     }
     auto const differences = differences_among(reports);
@@ -208,22 +211,21 @@ void note_how_to_resume(output::Console& console, std::vector<LoadReport> const&
 base::ExitCode explain_unloaded(output::Console& console, std::vector<LoadReport> const& reports,
                                 std::string const& resume)
 {
-    auto code = base::ExitCode::ok;
     for (auto const& report : reports) {
         auto const& transfer = report.transfer;
         warn_of_alterations(console, transfer);
         if (explain_stop(console, report,
                          has_begun(reports) ? fmt::format("continue with `{}`", resume) : "run the command again")) {
-            return base::ExitCode::partial;
+            break;
         }
         if (transfer.lost > std::uint64_t{0}) {
             console.error(fmt::format("{} not found in {}", base::counted(*transfer.lost, "message"),
                                       title_of(transfer.to.value())),
                           "They were consumed, have expired, or were dropped or changed by the broker.");
-            code = base::ExitCode::partial;
         }
     }
-    return code;
+    auto const is_settled = [](LoadReport const& one) { return one.transfer.account.is_settled(); };
+    return std::ranges::all_of(reports, is_settled) ? base::ExitCode::ok : base::ExitCode::partial;
 }
 
 } // namespace rmqha::cmd

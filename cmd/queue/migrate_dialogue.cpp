@@ -158,8 +158,9 @@ migration::Mover mover_for(output::Console& console, PlannedMigration const& pla
             .accepted = planned.accepted,
             .progress = [&console] { return progress_line(console, transfer::MoveOrder{}.window); },
             .report =
-                [&console, &totals, &planned](transfer::MoveReport const& report) {
-                    totals.moved += report.tally.done;
+                [&console, &totals, &planned](transfer::MoveReport report) {
+                    report.account = {.handled = report.account.handled}; // the next pass takes the rest
+                    totals.moved += report.account.handled;
                     auto text = report_text(report, output::Format::table);
                     text.pop_back();
                     console.note(text);

@@ -2,10 +2,12 @@
 
 #include "cmd/cli/differences.hpp"
 #include "cmd/page/publish_progress.hpp"
+#include "cmd/queue/account_page.hpp"
 #include "cmd/queue/reading.hpp"
 
 #include "base/units.hpp"
 #include "output/json.hpp"
+#include "transfer/scan.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -60,8 +62,8 @@ void explain_ending(output::Console& console, MoveReport const& report)
 {
     auto const source = title_of(report.from);
     auto const target = report.to ? title_of(*report.to) : "the target";
-    auto const rest =
-        report.remaining == 0 ? "" : fmt::format("; {} not {}", messages(report.remaining), past_verb(report));
+    auto const remaining = report.account.remaining;
+    auto const rest = remaining == 0 ? "" : fmt::format("; {} not {}", messages(remaining), past_verb(report));
     switch (report.tally.ending) {
     case transfer::Ending::target_full:
         return console.error(fmt::format("{} is full{}", target, rest),
@@ -153,12 +155,12 @@ std::string report_text(MoveReport const& report, output::Format format)
     auto const& tally = report.tally;
     if (format != output::Format::table) {
         auto json = head_of(report);
-        json[past_verb(report)] = tally.done;
+        json[past_verb(report)] = report.account.handled;
         json["not_selected"] = tally.skipped;
         json["failed"] = tally.failed;
         json["maybe_duplicate"] = tally.repeated;
         json["missing"] = report.missing;
-        json["remaining"] = report.remaining;
+        json["remaining"] = report.account.remaining;
         json["verified"] = report.lost ? nlohmann::ordered_json(*report.lost == 0) : nlohmann::ordered_json(nullptr);
         json["reconnects"] = report.reconnects;
         json["elapsed_ms"] = base::in_ms(report.elapsed);
@@ -169,13 +171,14 @@ std::string report_text(MoveReport const& report, output::Format format)
         json["safety_copy"] = safety_copy_json(report.dropped);
         json["redelivered"] = tally.redelivered;
         json["altered"] = alterations_json(report);
+        json["account"] = account_json(report.account);
         json["differences"] = differences_json(report.differences, {});
         json["changed"] = tally.done + tally.repeated + report.dropped.messages > 0;
         return output::to_text(json, format == output::Format::json);
     }
     auto const seconds = std::max(std::chrono::duration<double>(report.elapsed).count(), 1e-3);
-    auto text = fmt::format("{} {} {} in {}, {}/s", past_verb(report), messages(tally.done), route_of(report),
-                            base::format_duration(report.elapsed),
+    auto text = fmt::format("{} {} {} in {}, {}/s", past_verb(report), messages(report.account.handled),
+                            route_of(report), base::format_duration(report.elapsed),
                             base::format_count(static_cast<std::uint64_t>(static_cast<double>(tally.done) / seconds)));
     if (tally.skipped > 0) {
         text += fmt::format(", {} not selected", base::format_count(tally.skipped));
@@ -189,7 +192,7 @@ std::string report_text(MoveReport const& report, output::Format format)
     if (report.lost == std::uint64_t{0}) {
         text += report.may_lack_amqp10_fields() ? ", verified except for AMQP 1.0 fields" : ", verified";
     }
-    return text + "\n";
+    return text + open_items(report.account) + "\n";
 }
 
 std::string preview_text(transfer::Move const& move, std::optional<transfer::MatchCount> const& matches,
@@ -252,56 +255,42 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
     auto const& tally = report.tally;
     warn_of_alterations(console, report);
     note_without_age(console, report.without_age);
-    if (report.undecided > 0) {
-        console.warn_incomplete(transfer::undecided_text(report.undecided));
-    }
     if (tally.redelivered > 0 && tally.repeated == 0 && !report.copy && !report.retry && report.where.empty()) {
         console.note(fmt::format("{} had been delivered before: if that was to an interrupted move, the target may "
                                  "have duplicates",
                                  messages(tally.redelivered)));
     }
-    if (tally.ending != transfer::Ending::complete) {
+    auto const& account = report.account;
+    bool const has_stopped = tally.ending != transfer::Ending::complete || tally.failed > 0;
+    if (tally.ending != transfer::Ending::complete && !account.is_settled()) {
         explain_ending(console, report);
-        return base::ExitCode::partial;
-    }
-    if (report.lost > std::uint64_t{0}) {
-        console.error(fmt::format("{} not found in {}", messages(*report.lost), title_of(report.to.value())),
-                      "They were consumed, have expired, or were dropped or changed by the broker.");
-        return base::ExitCode::partial;
-    }
-    if (tally.failed > 0) {
+    } else if (tally.failed > 0) {
         auto const rest = report.dropped.messages > 0 ? "" : " and stayed in " + title_of(report.from);
         console.error(fmt::format("{} could not be delivered{}; first failure: {}", messages(tally.failed), rest,
                                   tally.first_failure),
                       failure_hint(report));
-        return base::ExitCode::partial;
+    }
+    if (report.lost > std::uint64_t{0}) {
+        console.error(fmt::format("{} not found in {}", messages(*report.lost), title_of(report.to.value())),
+                      "They were consumed, have expired, or were dropped or changed by the broker.");
     }
     if (report.missing > 0) {
-        console.error(fmt::format("{} not back in {} yet after the connection was lost", messages(report.missing),
-                                  title_of(report.from)),
-                      "The broker may hold them for a while. Run the same command again later.");
-        return base::ExitCode::partial;
+        console.warn(
+            fmt::format("{} not back in {} yet after the connection was lost; run the same command again later",
+                        messages(report.missing), title_of(report.from)));
     }
-    if (report.remaining > 0 && !report.where.empty()) {
-        console.error(fmt::format("{} of {} were not delivered, so it is not known whether they match",
-                                  messages(report.remaining), title_of(report.from)),
-                      "Run the same command again.");
-        return base::ExitCode::partial;
-    }
-    if (report.remaining > 0) {
-        console.error(fmt::format("{} still has {}", title_of(report.from), messages(report.remaining)),
-                      "They have arrived or were requeued since the start. Run the same command again, or keep "
-                      "moving with --idle-timeout or --follow.");
-        return base::ExitCode::partial;
-    }
-    if (report.withheld > 0) {
-        console.error(
-            fmt::format("{} still has {} waiting for a delayed retry or for a dead-letter queue", title_of(report.from),
-                        messages(report.withheld)),
-            "Run the same command again when they are ready. To leave them, add --accept unreadable-messages.");
-        return base::ExitCode::partial;
-    }
-    return report.dropped.messages > 0 ? base::ExitCode::partial : base::ExitCode::ok;
+    return explain_account(
+        console, account,
+        {.source = title_of(report.from),
+         .verb = past_verb(report),
+         .unreadable = report.is_from_stream ? transfer::undelivered_text(account.unreadable, true)
+                                             : transfer::withheld_text(account.unreadable),
+         .remaining_hint = has_stopped   ? ""
+                           : report.copy ? "Another copy starts with the first message again."
+                           : report.retry || !report.to || !report.where.empty()
+                               ? "Run the same command again."
+                               : "They have arrived or were requeued since the start. Run the same command again, or "
+                                 "keep moving with --idle-timeout or --follow."});
 }
 
 } // namespace rmqha::cmd

@@ -1,5 +1,6 @@
 #include "cmd/queue/remove_page.hpp"
 
+#include "cmd/queue/account_page.hpp"
 #include "cmd/queue/reading.hpp"
 
 #include "base/units.hpp"
@@ -125,10 +126,11 @@ base::ExitCode report_removal(Context& context, std::vector<RemovalOutcome> outc
         if (context.wants_table()) {
             if (one.problem.empty()) {
                 console.answer_line(
-                    fmt::format("{}: {}{}", health::queue_label(one.doomed.queue), options.done(),
+                    fmt::format("{}: {}{}{}", health::queue_label(one.doomed.queue), options.done(),
                                 options.where.conditions.empty()
                                     ? ""
-                                    : " " + base::counted(one.doomed.messages.lower_bound(), "selected message")));
+                                    : " " + base::counted(one.doomed.messages.lower_bound(), "selected message"),
+                                one.account ? open_items(*one.account) : ""));
             } else if (one.unknown) {
                 console.error(fmt::format("{}: not known whether it was {}: {}", health::queue_label(one.doomed.queue),
                                           options.done(), one.problem),
@@ -150,6 +152,9 @@ base::ExitCode report_removal(Context& context, std::vector<RemovalOutcome> outc
                                     {"reason", one.problem},
                                     {"messages", output::or_null<nlohmann::ordered_json>(one.doomed.messages.number)},
                                     {"changed", has_changed(one)}};
+        if (one.account) {
+            json["account"] = account_json(*one.account);
+        }
         if (auto const count = consequences.matches.find(one.doomed.queue.name);
             context.dry_run() && count != consequences.matches.end()) {
             json["matches"] = matches_json(count->second);
@@ -167,6 +172,11 @@ base::ExitCode report_removal(Context& context, std::vector<RemovalOutcome> outc
                               {"changed", std::ranges::any_of(outcomes, has_changed)}})));
     } else if (context.format() == output::Format::ndjson && context.dry_run()) {
         note_differences(context, consequences.differences, consequences.obstacles);
+    }
+    for (auto const& one : outcomes) {
+        if (one.account && one.problem.empty()) {
+            explain_account(console, *one.account, {.source = health::queue_label(one.doomed.queue), .verb = "purged"});
+        }
     }
     bool const is_partial = std::ranges::count(outcomes, base::ExitCode::partial, &RemovalOutcome::code) > 0;
     return is_partial ? base::ExitCode::partial : queues::exit_code_of(outcomes);

@@ -30,9 +30,10 @@ FileScan scan_file(session::Session& session, std::filesystem::path const& file,
             ++tally.selected;
         }
     }
-    if (tally.undecided > 0) {
-        session.console.warn_incomplete(transfer::undecided_text(tally.undecided));
-    }
+    scan.report.account = topology::account_of({.before = tally.read,
+                                                .handled = tally.selected,
+                                                .skipped = tally.read - tally.selected,
+                                                .undecided = tally.undecided});
     std::set<std::string> names;
     for (auto const& section : contents.sections) {
         names.insert(section.header.queue.name);

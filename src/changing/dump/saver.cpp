@@ -245,7 +245,7 @@ Saved Saver::save(transfer::Scan& scan)
         copy_queue(scan);
     }
     m_writer.end_queue(
-        {.in_use = scan.report().in_use, .complete = scan.report().missed + scan.report().unreadable == 0});
+        {.in_use = scan.report().in_use, .complete = scan.report().has_read_all() && scan.report().unreadable == 0});
     return {contents().sections.back().totals, earlier};
 }
 

@@ -23,10 +23,10 @@ using queues::Doomed;
 struct Emptied {
     Doomed doomed;
     std::string problem{};
-    std::uint64_t next_offset = 0; ///< of a stream
-    std::uint64_t bookkeeping = 0; ///< see transfer::ScanReport
-    bool has_dropped = false;      ///< at its delivery limit; the safety copy has told
-    base::TimePoint time{};        ///< when the last message had been read
+    std::uint64_t next_offset = 0;              ///< of a stream
+    std::uint64_t bookkeeping = 0;              ///< see transfer::ScanReport
+    std::optional<topology::Account> account{}; ///< of a purge
+    base::TimePoint time{};                     ///< when the last message had been read
 };
 
 void note_saved(session::Session& session, dumpfile::Contents const& contents, std::filesystem::path const& file)
@@ -46,10 +46,12 @@ transfer::ScanOptions removing_scan(Doomed const& one, SavedRemoval const& order
 
 queues::RemovalOutcome outcome_of(Emptied const& one)
 {
-    bool const is_partial = one.problem.empty() && one.has_dropped;
+    bool const is_partial =
+        one.account && !one.account->is_settled() && (one.problem.empty() || one.account->handled > 0);
     return {.doomed = one.doomed,
             .problem = one.problem,
-            .code = is_partial ? base::ExitCode::partial : base::ExitCode::no};
+            .code = is_partial ? base::ExitCode::partial : base::ExitCode::no,
+            .account = one.account};
 }
 
 /// Without a saver the messages are dropped.
@@ -90,6 +92,12 @@ Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, S
     } catch (IncompleteMessage const& error) {
         result.problem = error.what();
         return result;
+    } catch (...) {
+        if (auto const dropped = scan->report().tally.selected; saver == nullptr && dropped > 0) {
+            session.console.note(fmt::format("queue \"{}\": up to {} dropped before it stopped", facts.queue.name,
+                                             base::counted(dropped, "selected message")));
+        }
+        throw;
     }
     auto const& report = scan->report();
     if (report.tally.repeated > 0 && saver != nullptr) {
@@ -97,11 +105,11 @@ Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, S
             fmt::format("the connection was lost, so up to {} of queue \"{}\" may be in the file twice",
                         base::counted(report.tally.repeated, "message"), facts.queue.name));
     }
-    if (report.missed > 0 && (facts.is_stream() || scan->ready_now() > 0)) {
+    if (facts.is_stream() ? !report.has_read_all() : report.account.remaining > 0) {
         result.problem = "it stopped delivering before all its messages were read";
     } else if (report.dropped.messages > 0 && !order.removal.purge) {
         result.problem = "it has dropped messages at its delivery limit";
-    } else if (report.unreadable > 0 && !facts.is_stream()) {
+    } else if ((order.removal.purge ? report.account.unreadable : report.unreadable) > 0 && !facts.is_stream()) {
         result.problem = fmt::format("it still has {}; run the command again later", scan->unreadable_text());
     }
     if (auto const left =
@@ -111,9 +119,9 @@ Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, S
                         facts.queue.name, base::counted(left, "message")));
     }
     result.bookkeeping = report.bookkeeping;
-    result.has_dropped = report.dropped.messages > 0;
+    result.account = order.removal.purge ? std::optional(report.account) : std::nullopt;
     result.next_offset = report.tally.next_offset.value_or(0);
-    result.doomed.messages = {report.tally.selected, true};
+    result.doomed.messages = {report.account.handled, true};
     result.time = session.clock.now();
     return result;
 }
@@ -321,7 +329,7 @@ void save_before_migration(session::Session& session, Backup const& backup)
     for (auto const& queue : backup.queues) {
         transfer::Scan scan(session, {.queue = queue, .command = "queue migrate", .accepted = backup.accepted});
         saver.save(scan);
-        if (scan.report().missed > 0 && scan.facts().consumers == 0 && !scan.report().in_use) {
+        if (!scan.report().has_read_all() && scan.facts().consumers == 0 && !scan.report().in_use) {
             throw base::Error(base::ExitCode::partial,
                               fmt::format("queue \"{}\" stopped delivering before all its messages were saved", queue),
                               "Nothing was migrated. Run the same command again.");

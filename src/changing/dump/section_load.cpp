@@ -97,8 +97,8 @@ SectionLoad::SectionLoad(session::Session& session, session::Amqp& amqp, LoadOpt
         throw base::Error(error.code(), fmt::format("{}: {}", m_progress_file.string(), error.what()),
                           "It records an interrupted load. Load all messages again with --restart.");
     }
-    m_report.transfer.remaining = rest_of(m_report.messages, m_report.earlier);
-    if (m_report.transfer.remaining > 0) {
+    m_report.transfer.account.remaining = rest_of(m_report.messages, m_report.earlier);
+    if (m_report.transfer.account.remaining > 0) {
         find_differences();
     }
 }
@@ -138,7 +138,7 @@ transfer::Comparison SectionLoad::comparison()
 void SectionLoad::find_differences()
 {
     auto& found = m_report.transfer.differences;
-    found = transfer::target_differences(comparison(), m_report.transfer.remaining);
+    found = transfer::target_differences(comparison(), m_report.transfer.account.remaining);
     for (auto& one : found) { // the remedies of a move
         if (one.key == "max-length" && !one.remedy.empty()) {
             one.remedy = "Raise the limit, or load the messages into another queue.";
@@ -153,7 +153,7 @@ void SectionLoad::find_differences()
 bool SectionLoad::run(dumpfile::Reader& reader, transfer::MoveProgress const& progress)
 {
     auto& report = m_report.transfer;
-    if (m_report.messages == 0 || (report.remaining == 0 && !m_options.verify)) {
+    if (m_report.messages == 0 || (report.account.remaining == 0 && !m_options.verify)) {
         report.lost = m_options.verify ? std::optional<std::uint64_t>(0) : std::nullopt;
         return true;
     }
@@ -176,7 +176,7 @@ bool SectionLoad::run(dumpfile::Reader& reader, transfer::MoveProgress const& pr
     }
     clean_up();
     check_growth();
-    if (report.remaining > 0 || report.tally.ending != Ending::complete) {
+    if (report.account.remaining > 0 || report.tally.ending != Ending::complete) {
         return false;
     }
     if (m_options.verify) {
@@ -190,6 +190,7 @@ bool SectionLoad::run(dumpfile::Reader& reader, transfer::MoveProgress const& pr
                                     .had_messages = m_target.ready > m_report.earlier,
                                     .accepted = m_options.accepted},
                                    std::move(m_published));
+        report.account.lost = report.lost.value_or(0);
     }
     return true;
 }
@@ -261,7 +262,7 @@ void SectionLoad::publish(dumpfile::Reader& reader, transfer::Router& router, tr
             tally.failed = ledger.nacked + ledger.returned + ledger.refused + (source.objection().empty() ? 0 : 1);
             tally.first_failure = ledger.first_failure.empty() ? source.objection() : ledger.first_failure;
         }
-        report.remaining = rest_of(m_report.messages, loaded);
+        report.account = {.handled = rest_of(loaded, m_report.earlier), .remaining = rest_of(m_report.messages, loaded)};
         report.alterations = forwarder.alterations();
         report.hazard_key = forwarder.hazard_key();
         report.reconnects = ledger.reconnects;
@@ -296,6 +297,8 @@ void SectionLoad::check_growth()
     };
     if (!base::poll_until({m_session.clock, m_session.stop, m_session.clock.now() + k_timeout, k_pause}, has_grown)) {
         tally.ending = Ending::target_drops;
+        auto& account = m_report.transfer.account;
+        account.unknown = std::exchange(account.handled, 0);
         forget(); // what was confirmed is not there
     }
 }

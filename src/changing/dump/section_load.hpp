@@ -26,7 +26,7 @@ struct LoadOptions {
 
 /// What became of one section of a file.
 struct LoadReport {
-    transfer::MoveReport transfer; ///< as of a copy; `remaining`: messages that --resume would publish
+    transfer::MoveReport transfer; ///< as of a copy; what remains is what --resume would publish
     std::uint64_t messages = 0;    ///< in the file
     std::uint64_t earlier = 0;     ///< loaded by an interrupted run
 };

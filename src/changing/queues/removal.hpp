@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "queues/choice.hpp"
 #include "queues/view.hpp"
+#include "topology/account.hpp"
 #include "topology/counter.hpp"
 
 #include <string>
@@ -41,6 +42,7 @@ struct RemovalOutcome {
     base::ExitCode code = base::ExitCode::data; ///< to exit with when all have such a problem
     bool unknown = false;                       ///< whether it is done: no answer came
     bool is_unmet = false;                      ///< the problem is that it is not empty, or in use
+    std::optional<topology::Account> account{}; ///< of a purge that has read the messages
 };
 
 /// Lists the queues with their counts, also for a user who may not see which nodes are running.

@@ -7,6 +7,7 @@
 #include "session/identity.hpp"
 #include "topology/dead_letters.hpp"
 #include "transfer/move_run.hpp"
+#include "transfer/scan.hpp"
 
 #include <fmt/format.h>
 
@@ -33,6 +34,7 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
       m_report{.copy = m_order.copy, .from = {m_order.from, m_source.vhost, {}}, .to = {}}
 {
     m_report.retry = m_order.retry;
+    m_report.is_from_stream = m_source.is_stream();
     m_report.where = m_order.selection.texts();
     check_source();
     if (!m_order.to.empty()) {
@@ -72,28 +74,22 @@ void Move::Run::check_source()
     }
     if (m_source.consumers > 0 && !m_source.is_stream() && !m_order.same_queue) {
         bool const single = m_source.behavior && m_source.behavior->single_active_consumer;
-        auto const text =
+        m_here.console.warn(
             single ? fmt::format("queue \"{}\" has a single active consumer, which receives all its messages",
                                  m_order.from)
                    : fmt::format("queue \"{}\" has {}, which may hold some of its messages and give them back later",
-                                 m_order.from, base::counted(m_source.consumers, "other consumer"));
-        // Messages wait only if the consumers are busy with others.
-        bool const leaves_some = !m_order.count && !m_order.follow && !m_order.compared &&
-                                 (m_source.ready > 0 || last_count(m_here, m_source).unacknowledged > 0U);
-        leaves_some ? m_here.console.warn_incomplete(text) : m_here.console.warn(text);
-        return;
+                                 m_order.from, base::counted(m_source.consumers, "other consumer")));
     }
-    auto const count = m_order.compared ? topology::QueueCount{} : last_count(m_here, m_source);
-    if (count.total.exact && count.unacknowledged > 0U) {
-        auto const text = fmt::format("queue \"{}\" also has {}, which rmqha cannot {}", m_order.from,
-                                      base::counted(*count.unacknowledged, "unacknowledged message"), m_order.verb());
-        m_order.count || m_order.follow ? m_here.console.warn(text) : m_here.console.warn_incomplete(text);
-    }
-    if (count.withheld > 0U) {
-        m_report.withheld = *count.withheld;
-        m_here.console.warn(fmt::format("queue \"{}\" also has {} waiting for a delayed retry or for a dead-letter "
-                                        "queue, which rmqha cannot {}",
-                                        m_order.from, base::counted(*count.withheld, "message"), m_order.verb()));
+    m_evidence = {.before = m_source.ready,
+                  .count = m_order.count,
+                  .selects = is_selective(),
+                  .removes = !m_order.copy,
+                  .empties = !m_order.copy && !is_selective() && !m_order.to.empty(),
+                  .leaves_unreadable = accepts(Scan::k_unreadable_key)};
+    if (m_order.stands_alone && !m_order.preview && !m_source.is_stream()) {
+        auto const count = last_count(m_here, m_source);
+        m_evidence.held = held_by_others(m_here, m_source, count, !m_order.follow);
+        m_evidence.unreadable = count.withheld.lower_bound();
     }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "session/session.hpp"
+#include "topology/account.hpp"
 #include "topology/difference.hpp"
 #include "transfer/forwarder.hpp"
 #include "transfer/passage.hpp"
@@ -70,16 +71,15 @@ struct MoveReport {
     std::vector<std::string> full_origins{}; ///< whose length limit explains why dead letters were refused
     std::uint64_t reconnects = 0;
     std::uint64_t missing = 0;
-    std::uint64_t remaining = 0; ///< that were wanted, or have arrived since, and are only in the source
+    topology::Account account{};
     /// Of the published messages, those that the target does not hold; nothing when not asked or not known.
     std::optional<std::uint64_t> lost{};
     base::Duration elapsed{};
     bool retry = false;
     std::vector<std::string> where{}; ///< the conditions of the selection
     std::uint64_t without_age = 0;    ///< not selected because their age is not known
-    std::uint64_t undecided = 0;      ///< see Match
     Dropped dropped{};                ///< by the source
-    std::uint64_t withheld = 0;       ///< by the source, though they were wanted: see topology::QueueCount
+    bool is_from_stream = false;
 
     /// Whether messages may have had AMQP 1.0 fields, which are neither moved nor verified.
     bool may_lack_amqp10_fields() const;

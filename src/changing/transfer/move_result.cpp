@@ -3,6 +3,7 @@
 #include "topology/dead_letters.hpp"
 #include "topology/waiting.hpp"
 #include "transfer/move_run.hpp"
+#include "transfer/scan.hpp"
 #include "transfer/verify.hpp"
 
 #include <fmt/format.h>
@@ -37,30 +38,46 @@ void Move::Run::check_result(bool kept_by_other)
         !m_order.copy && !m_order.compared && !m_here.stop.requested()) {
         warn_of_delayed(m_here, m_order.from);
     }
-    if (kept_by_other && m_source.ready > 0 && (is_selective() || m_order.retry)) {
+    if (kept_by_other && m_source.ready > 0) {
         m_report.tally.ending = Ending::other_consumer;
-    } else if (is_selective()) {
-        count_unread();
-    } else {
-        count_remaining();
     }
+    m_source.is_stream() ? count_stream() : count_source();
     count_withheld();
+    settle();
     warn_if_crowded();
     if (m_order.verify && m_report.tally.failed == 0 && m_report.tally.ending != Ending::target_drops) {
         verify();
+        m_report.account.lost += m_report.lost.value_or(0);
     }
+}
+
+/// From what is known so far. Until the source has been asked, it is taken to have all that was not removed.
+void Move::Run::settle()
+{
+    auto const& tally = m_report.tally;
+    auto evidence = m_evidence;
+    evidence.handled = tally.done;
+    evidence.repeated = tally.repeated;
+    evidence.skipped = tally.skipped;
+    evidence.dropped = m_report.dropped.messages;
+    auto const gone = (evidence.removes ? tally.done : 0) + evidence.dropped;
+    evidence.after = evidence.after.value_or(rest_of(evidence.before, gone));
+    if (is_endless() && has_stopped() && m_target) { // it was to take new messages too
+        evidence.before = std::max(evidence.before, *evidence.after + gone);
+    }
+    auto& account = m_report.account = account_of(evidence);
+    account.remaining = std::max(account.remaining, rest_of(tally.failed, evidence.dropped));
+    account.unknown = std::max(account.unknown, m_report.missing);
 }
 
 /// The tick that showed them may have been from before they became ready.
 void Move::Run::count_withheld()
 {
-    if (m_report.tally.done == m_order.count || accepts("unreadable-messages")) {
-        m_report.withheld = 0;
-    }
-    if (m_report.withheld > 0 && m_report.remaining == 0) {
+    settle();
+    if (m_report.account.unreadable > 0 && m_report.account.remaining == 0 && !m_source.is_stream()) {
         m_here.clock.sleep_until(m_here.clock.now() + topology::k_tick_time, m_here.stop);
         if (auto const now = last_count(m_here, m_source).withheld) {
-            m_report.withheld = *now;
+            m_evidence.unreadable = *now;
         }
     }
 }
@@ -82,10 +99,10 @@ void Move::Run::warn_if_crowded()
     }
 }
 
-void Move::Run::count_remaining()
+void Move::Run::count_source()
 {
     auto& tally = m_report.tally;
-    if (!m_target || m_source.is_stream() || tally.done == m_order.count) {
+    if (tally.done == m_order.count && tally.repeated == 0) {
         return;
     }
     amqp::QueueState state;
@@ -96,16 +113,12 @@ void Move::Run::count_remaining()
             throw;
         }
     }
-    auto const undone = rest_of(messages(), tally.done + (m_order.copy ? 0 : m_report.dropped.messages));
-    bool const stopped = tally.ending != Ending::complete || tally.failed > 0;
-    if (m_order.copy) {
-        m_report.remaining = stopped ? undone : std::min(undone, rest_of(state.messages, tally.done));
-    } else { // what has just gone back may not be counted yet
-        auto const there = std::max<std::uint64_t>(state.messages, stopped && state.consumers == 0 ? undone : 0);
-        m_report.remaining = m_order.count ? std::min(there, undone) : there;
-    }
+    bool const stopped = has_stopped();
+    auto const expected = rest_of(m_source.ready, (m_order.copy ? 0 : tally.done) + m_report.dropped.messages);
+    // What has just gone back may not be counted yet.
+    m_evidence.after = std::max<std::uint64_t>(state.messages, stopped && state.consumers == 0 ? expected : 0);
     bool const may_be_single = !m_source.behavior || m_source.behavior->single_active_consumer;
-    if (!stopped && m_report.remaining > 0 && tally.done == 0 && state.consumers > 0 && may_be_single) {
+    if (!stopped && state.messages > 0 && tally.done + tally.skipped == 0 && state.consumers > 0 && may_be_single) {
         tally.ending = Ending::other_consumer;
     }
     if (!m_order.copy && !stopped && state.messages == 0) {
@@ -113,23 +126,24 @@ void Move::Run::count_remaining()
     }
 }
 
-/// With a selection: the messages that were there at the start, and still are, and were never looked at.
-void Move::Run::count_unread()
+/// Its length includes entries that are no messages, and a pause looks like its end. A scan tells these apart.
+void Move::Run::count_stream()
 {
     auto const& tally = m_report.tally;
-    auto const read = tally.done + tally.skipped;
-    if (m_source.is_stream() || tally.done == m_order.count || tally.failed > 0 || tally.ending != Ending::complete ||
-        read >= m_source.ready) {
+    if (has_stopped() || tally.done == m_order.count || tally.done + tally.skipped >= m_source.ready) {
         return;
     }
-    auto const state = m_source_amqp.queue_state(m_order.from);
-    m_report.remaining = std::min(m_source.ready - read, rest_of(state.messages, m_order.copy ? read : tally.skipped));
+    Scan scan(m_here, {.queue = m_order.from, .command = "queue copy"});
+    scan.run({.take = [](MessageView const& /*message*/) {}});
+    auto const& report = scan.report();
+    m_evidence.before = std::min(m_source.ready, report.tally.read + report.account.unknown);
+    m_evidence.unreadable = report.unreadable;
 }
 
 void Move::Run::verify()
 {
     if (m_published.empty()) { // reading is not free: it may count as a delivery
-        m_report.lost = m_report.remaining == 0 ? std::optional<std::uint64_t>(0) : std::nullopt;
+        m_report.lost = m_report.account.remaining == 0 ? std::optional<std::uint64_t>(0) : std::nullopt;
         return;
     }
     session::OtherSession there(m_there, {}, m_here.stop);

@@ -304,7 +304,7 @@ void Move::Run::add_filter(PumpOptions& options)
     auto const selects = [this, now = m_here.clock.wall()](amqp::Delivery const& delivery) {
         auto const match = m_order.selection.match(MessageView(delivery, now, m_order.origin_header));
         m_report.without_age += match == Match::unknown_age ? 1U : 0U;
-        m_report.undecided += match == Match::undecided ? 1U : 0U;
+        m_evidence.undecided += match == Match::undecided ? 1U : 0U;
         return match == Match::yes;
     };
     bool const stream = m_source.is_stream();
@@ -380,6 +380,7 @@ void Move::Run::clean_up()
     if (m_safety_copy) {
         m_report.dropped = m_safety_copy->finish();
     }
+    settle();
     try {
         if (m_target) {
             m_router.may_relay(m_order.to);

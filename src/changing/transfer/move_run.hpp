@@ -63,9 +63,11 @@ private:
 
     void check_result(bool kept_by_other);
     void warn_if_crowded();
-    void count_remaining();
+    bool has_stopped() const { return m_report.tally.ending != Ending::complete || m_report.tally.failed > 0; }
+    void count_source();
+    void count_stream();
     void count_withheld();
-    void count_unread();
+    void settle();
     void verify();
 
     session::Session& m_here;
@@ -87,6 +89,7 @@ private:
     bool m_target_consumed = false;              ///< so its length says nothing
     std::vector<std::uint64_t> m_published;      ///< fingerprints, to verify
     std::map<std::string, bool> m_origins;       ///< whether each exists
+    topology::Evidence m_evidence;
     MoveReport m_report;
 };
 

@@ -13,6 +13,7 @@
 #include "session/amqp.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
+#include "topology/counter.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -171,6 +172,23 @@ topology::QueueCount last_count(session::Session& session, QueueFacts const& fac
         session.console.detail(error.what());
     }
     return topology::count_of({.depth = depth});
+}
+
+std::optional<std::uint64_t> held_by_others(session::Session& session, QueueFacts const& facts,
+                                            topology::QueueCount const& last, bool may_wait)
+{
+    if (last.total.exact || (facts.consumers > 0 && last.unacknowledged > 0U)) {
+        return last.unacknowledged.lower_bound();
+    }
+    if (facts.consumers == 0) { // to a quorum queue, any client that holds a message is a consumer
+        return 0;
+    }
+    if (!may_wait || !facts.behavior || facts.ready > 0) {
+        return std::nullopt;
+    }
+    auto const count = topology::Counter(session, k_api_timeout)
+                           .count(facts.vhost, facts.queue.name, {.wait = topology::CountOptions::Wait::for_exact});
+    return count.total.exact ? std::optional(count.unacknowledged.lower_bound()) : std::nullopt;
 }
 
 std::unique_ptr<topology::Model const> vhost_model(session::Session& session)

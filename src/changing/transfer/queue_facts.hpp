@@ -52,6 +52,9 @@ std::uint64_t last_ready_bytes(session::Session& session, QueueFacts const& fact
 std::uint64_t segments_of(session::Session& session, QueueFacts const& facts, std::uint64_t messages);
 /// For the messages that no reader gets. Only a classic queue reports them as they are at this moment.
 topology::QueueCount last_count(session::Session& session, QueueFacts const& facts);
+/// Account::held, from last_count(). `may_wait`: for the next tick of a quorum queue whose consumers seem idle.
+std::optional<std::uint64_t> held_by_others(session::Session& session, QueueFacts const& facts,
+                                            topology::QueueCount const& last, bool may_wait);
 /// Of the session's vhost; null when it is not known.
 std::unique_ptr<topology::Model const> vhost_model(session::Session& session);
 /// Empty without an answer.

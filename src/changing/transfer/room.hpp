@@ -1,15 +1,12 @@
 #pragma once
 
+#include "topology/account.hpp"
 #include "transfer/move.hpp"
 #include "transfer/queue_facts.hpp"
 
 namespace rmqha::transfer {
 
-/// `all` less `used`, but not below 0.
-inline std::uint64_t rest_of(std::uint64_t all, std::uint64_t used)
-{
-    return all > used ? all - used : 0;
-}
+using topology::rest_of;
 
 /// How a move deals with the length limits of its target.
 struct RoomPlan {

@@ -76,18 +76,45 @@ void Scan::run(Visitor const& visitor, std::optional<StreamProgress> earlier)
         count_withheld(count, started);
     }
     m_report.elapsed = m_session.clock.now() - started;
-    if (m_report.tally.undecided > 0) {
-        m_session.console.warn_incomplete(undecided_text(m_report.tally.undecided));
+    settle();
+}
+
+/// What consumers hold is not part of a purge.
+void Scan::settle()
+{
+    auto const& tally = m_report.tally;
+    auto evidence = m_evidence;
+    evidence.count = m_options.count;
+    evidence.selects = !m_options.selection.empty();
+    evidence.removes = m_options.removes && !m_facts.is_stream();
+    evidence.handled += tally.selected;
+    evidence.repeated = tally.repeated;
+    evidence.skipped = tally.read - tally.selected;
+    evidence.undecided = tally.undecided;
+    evidence.dropped = m_report.dropped.messages;
+    evidence.unreadable = m_report.unreadable;
+    evidence.leaves_unreadable = m_options.accepted.contains(k_unreadable_key);
+    m_report.account = account_of(evidence);
+    if (m_options.removes) {
+        m_report.account.left += std::exchange(m_report.account.held, 0).value_or(0);
     }
+}
+
+std::string withheld_text(std::uint64_t messages)
+{
+    return base::counted(messages, "message") + " waiting for a delayed retry or for a dead-letter queue";
+}
+
+std::string undelivered_text(std::uint64_t messages, bool may_be_offsets)
+{
+    return fmt::format("{} that AMQP 0-9-1 does not deliver (compressed batches{})", base::counted(messages, "message"),
+                       may_be_offsets ? ", or offsets stored by consumers" : "");
 }
 
 std::string Scan::unreadable_text() const
 {
-    return m_facts.is_stream() ? fmt::format("{} that AMQP 0-9-1 does not deliver (compressed batches{})",
-                                             base::counted(m_report.unreadable, "message"),
-                                             m_report.has_stored_offsets ? "" : ", or offsets stored by consumers")
-                               : fmt::format("{} waiting for a delayed retry or for a dead-letter queue",
-                                             base::counted(m_report.unreadable, "message"));
+    return m_facts.is_stream() ? undelivered_text(m_report.unreadable, !m_report.has_stored_offsets)
+                               : withheld_text(m_report.unreadable);
 }
 
 /// The last tick may be from before they became ready.
@@ -109,9 +136,9 @@ void Scan::count_withheld(topology::QueueCount const& before, base::TimePoint st
 
 void Scan::warn_if_in_use(topology::QueueCount const& count)
 {
-    auto const held = m_facts.consumers > 0 || !count.total.exact ? 0 : count.unacknowledged.lower_bound();
+    m_evidence.held = held_by_others(m_session, m_facts, count, !m_options.removes);
+    auto const held = m_facts.consumers > 0 ? 0 : m_evidence.held.value_or(0);
     m_report.in_use = m_facts.consumers > 0 || held > 0;
-    m_report.held = count.unacknowledged.lower_bound();
     if (m_report.in_use) {
         m_session.console.warn(fmt::format(
             "queue \"{}\" is in use, so there is no point in time to read: {}", m_options.queue,
@@ -209,6 +236,7 @@ void Scan::read_queue(Visitor const& visitor)
 /// With `ready` 0 it waits a moment for one message.
 void Scan::read_ready(Visitor const& visitor, std::uint64_t ready)
 {
+    m_evidence.after.reset();
     auto options = consume_options();
     bool const all_count = m_options.selection.empty() && m_options.count;
     auto const wanted = all_count ? std::min(ready, *m_options.count) : ready;
@@ -237,7 +265,10 @@ void Scan::read_ready(Visitor const& visitor, std::uint64_t ready)
     if (m_options.gives_back()) {
         await_return();
     }
-    m_report.missed = m_report.tally.selected == m_options.count ? 0 : rest_of(wanted, m_report.tally.read);
+    m_evidence.before = ready;
+    if (!m_evidence.after && (m_report.tally.read < ready || m_report.tally.repeated > 0)) {
+        m_evidence.after = ready_now();
+    }
 }
 
 /// The broker needs a while to take many messages back, and whoever counts them next would find too few.
@@ -261,6 +292,7 @@ void Scan::await_return()
                                                m_options.queue, error.what()));
             break;
         }
+        m_evidence.after = state.messages;
         m_report.in_use = m_report.in_use || (m_facts.ready > 0 && state.messages > m_facts.ready);
         if (state.messages >= expected) {
             break;
@@ -309,6 +341,7 @@ void Scan::read_stream(Visitor const& visitor, StreamProgress const& earlier)
 {
     using messaging::StreamPlace;
     auto const last_chunk = first_offset(StreamPlace::last, k_stall_time);
+    m_evidence.handled = earlier.selected;
     auto const count = m_options.count ? std::optional(rest_of(*m_options.count, earlier.selected)) : std::nullopt;
     if (count == std::uint64_t{0}) {
         return;
@@ -336,7 +369,10 @@ void Scan::read_stream(Visitor const& visitor, StreamProgress const& earlier)
     auto const& tally = m_report.tally;
     bool const reached_end =
         end ? tally.reached_end_offset : tally.next_offset.value_or(earlier.next_offset) > last_chunk;
-    m_report.missed = reached_end || tally.selected == count ? 0 : 1;
+    if (!reached_end) { // at least one is missing
+        m_evidence.before =
+            earlier.selected + tally.read + std::max<std::uint64_t>(rest_of(m_facts.ready, read_earlier + tally.read), 1);
+    }
     if (reached_end && tally.selected != count) { // retention may have shortened it meanwhile
         auto const read = read_earlier + tally.read;
         auto const next_offset = tally.next_offset.value_or(earlier.next_offset);

@@ -2,6 +2,7 @@
 
 #include "session/amqp.hpp"
 #include "session/session.hpp"
+#include "topology/account.hpp"
 #include "transfer/browsing.hpp"
 #include "transfer/safety_copy.hpp"
 #include "transfer/scan_handler.hpp"
@@ -29,9 +30,8 @@ struct ScanOptions {
 
 struct ScanReport {
     ScanTally tally{};
-    std::uint64_t missed = 0; ///< of those that were ready at the start; of a stream 1 if its end was not reached
-    bool in_use = false;      ///< consumers or publishers were seen, so what was read is not a point in time
-    std::uint64_t held = 0;   ///< at least: unacknowledged by other clients at the start
+    topology::Account account{};
+    bool in_use = false; ///< consumers or publishers were seen, so what was read is not a point in time
     /// That AMQP 0-9-1 does not deliver: those that a quorum queue withholds, and a stream's compressed batches. Its
     /// stored offsets count too, unless a stream listener has told them apart.
     std::uint64_t unreadable = 0;
@@ -39,7 +39,14 @@ struct ScanReport {
     bool has_stored_offsets = false;
     Dropped dropped{};
     base::Duration elapsed{};
+
+    /// Whether all that was ready at the start, and wanted, was read.
+    bool has_read_all() const { return account.remaining + account.unknown == 0; }
 };
+
+/// What a number of unreadable messages are, in words.
+std::string withheld_text(std::uint64_t messages);
+std::string undelivered_text(std::uint64_t messages, bool may_be_offsets);
 
 /// Where an earlier scan of a stream has stopped.
 struct StreamProgress {
@@ -85,6 +92,7 @@ private:
     void read_ready(Visitor const& visitor, std::uint64_t ready);
     void warn_if_in_use(topology::QueueCount const& count);
     void count_withheld(topology::QueueCount const& before, base::TimePoint started);
+    void settle();
     void record_returns();
     void await_return();
 
@@ -95,6 +103,7 @@ private:
     QueueFacts const m_facts;
     Browsing const m_browsing;
     std::vector<topology::Difference> m_differences;
+    topology::Evidence m_evidence;
     ScanReport m_report;
 };
 
