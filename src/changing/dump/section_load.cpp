@@ -5,7 +5,6 @@
 #include "base/poll.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
-#include "dump/section_source.hpp"
 #include "messaging/checkpoint.hpp"
 #include "output/console.hpp"
 #include "session/connection.hpp"
@@ -13,6 +12,7 @@
 #include "transfer/expiry_guard.hpp"
 #include "transfer/hint.hpp"
 #include "transfer/room.hpp"
+#include "transfer/section_source.hpp"
 #include "transfer/verify.hpp"
 
 #include <fmt/format.h>
@@ -214,7 +214,7 @@ void SectionLoad::publish(dumpfile::Reader& reader, transfer::Router& router, tr
          .model = [this] { return model(); },
          .queues = comparison(),
          .accepted = m_options.accepted});
-    SectionSourceOptions reading{.section = m_place.section,
+    transfer::SectionSourceOptions reading{.section = m_place.section,
                                  .messages = m_report.messages,
                                  .forward = std::bind_front(&transfer::Forwarder::forward, &forwarder),
                                  .remember = m_options.verify,
@@ -225,7 +225,7 @@ void SectionLoad::publish(dumpfile::Reader& reader, transfer::Router& router, tr
     if (room.max_bytes) { // one whose size is not known counts as full
         reading.room_bytes = rest_of(*room.max_bytes, ready_bytes(m_session, m_target).value_or(*room.max_bytes));
     }
-    SectionSource source(reader, reading);
+    transfer::SectionSource source(reader, reading);
     messaging::PublishOptions publishing{.window = m_options.window,
                                          .identify = false,
                                          .rate = m_options.rate,

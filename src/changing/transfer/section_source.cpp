@@ -1,10 +1,10 @@
-#include "dump/section_source.hpp"
+#include "transfer/section_source.hpp"
 
 #include "transfer/address.hpp"
 
 #include <utility>
 
-namespace rmqha::dump {
+namespace rmqha::transfer {
 
 SectionSource::SectionSource(dumpfile::Reader& reader, SectionSourceOptions options)
     : m_reader(reader), m_options(std::move(options))
@@ -27,7 +27,7 @@ void SectionSource::read()
 void SectionSource::remember(messaging::Message const& message, std::string const& body)
 {
     if (m_options.remember) {
-        m_fingerprints.push_back(transfer::fingerprint(message.routing_key, message.encoded_properties, body));
+        m_fingerprints.push_back(fingerprint(message.routing_key, message.encoded_properties, body));
     }
 }
 
@@ -66,4 +66,4 @@ messaging::Next SectionSource::next(messaging::Message& into)
     return messaging::Next::message;
 }
 
-} // namespace rmqha::dump
+} // namespace rmqha::transfer

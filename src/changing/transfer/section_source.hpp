@@ -9,12 +9,12 @@
 #include <string>
 #include <vector>
 
-namespace rmqha::dump {
+namespace rmqha::transfer {
 
 struct SectionSourceOptions {
     std::size_t section = 0;    ///< its index in the file
     std::uint64_t messages = 0; ///< that it has
-    /// As transfer::Forwarder::forward.
+    /// As Forwarder::forward.
     std::function<std::string(amqp::Delivery&, messaging::Message&)> forward;
     bool remember = false;                        ///< keep the fingerprints of all messages, skipped ones included
     std::optional<std::uint64_t> room_messages{}; ///< it ends before the message that exceeds these
@@ -52,4 +52,4 @@ private:
     std::vector<std::uint64_t> m_fingerprints;
 };
 
-} // namespace rmqha::dump
+} // namespace rmqha::transfer
