@@ -7,6 +7,14 @@ namespace rmqha::management {
 /// The queue that the failover controllers of a vhost share.
 inline constexpr char const* k_failover_queue = "rmqha.failover";
 
+/// Begins the name of an exchange through which moved messages keep their routing keys: see transfer::Router.
+inline constexpr std::string_view k_relay_prefix = "rmqha.move.";
+
+inline bool is_relay(std::string_view exchange)
+{
+    return exchange.starts_with(k_relay_prefix);
+}
+
 /// Held while queues of the vhost are migrated or replaced. One permission covers it and the relays of a move.
 inline constexpr char const* k_queues_lock = "rmqha.move.lock.queues";
 

@@ -104,10 +104,6 @@ void PublishRun::set_up_channel()
     if (m_options.confirms) {
         m_at.channel->select_confirms(answer_by());
     }
-    if (m_options.prepare && !m_prepared) {
-        m_options.prepare(*m_at.channel, answer_by());
-        m_prepared = true;
-    }
 }
 
 void PublishRun::turn(Source& source)
@@ -214,6 +210,10 @@ bool PublishRun::send(Slot slot, base::TimePoint now)
     auto& pending = m_window.at(slot);
     auto const& message = pending.message;
     try {
+        if (m_options.prepare && !m_prepared && message.exchange == m_options.prepare->exchange) {
+            m_options.prepare->request(*m_at.channel, answer_by());
+            m_prepared = true;
+        }
         m_at.channel->publish({.exchange = message.exchange,
                                .routing_key = message.routing_key,
                                .mandatory = m_options.mandatory,

@@ -11,6 +11,12 @@
 
 namespace rmqha::messaging {
 
+/// A request that is made before the first message to an exchange, on its channel; again if it throws Failure.
+struct Preparation {
+    std::string exchange;
+    std::function<void(amqp::Channel&, base::TimePoint deadline)> request;
+};
+
 struct PublishOptions {
     std::size_t window = 1000; ///< messages under way without a confirm, 1 to 1,000,000
     bool confirms = true;
@@ -28,8 +34,7 @@ struct PublishOptions {
     std::string run;                          ///< what the message ids begin with; empty: made up
     std::uint64_t before = 0; ///< messages of the source that earlier runs have done: numbers go on after them
     base::Duration linger{};  ///< see amqp::Wait
-    /// Unless null, called with the first channel, before anything is published; with the next if it throws Failure.
-    std::function<void(amqp::Channel&, base::TimePoint deadline)> prepare{};
+    std::optional<Preparation> prepare{};
 };
 
 /// How a message ended.

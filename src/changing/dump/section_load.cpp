@@ -158,7 +158,9 @@ bool SectionLoad::run(dumpfile::Reader& reader, transfer::MoveProgress const& pr
         return true;
     }
     session::Amqp amqp(m_session, {.command = k_load_command, .quiet = true, .unstoppable = true});
-    transfer::Router router(m_session, amqp, m_progress_file.filename().string(), [this] { return model(); });
+    bool const is_temporary = topology::is_accepted(transfer::k_temporary_relay_key, m_options.accepted);
+    transfer::Router router(m_session, amqp, is_temporary ? m_progress_file.filename().string() : "",
+                            [this] { return model(); });
     auto const clean_up = [&] {
         m_session.console.clear_progress();
         try {
@@ -215,10 +217,10 @@ void SectionLoad::publish(dumpfile::Reader& reader, transfer::Router& router, tr
          .queues = comparison(),
          .accepted = m_options.accepted});
     transfer::SectionSourceOptions reading{.section = m_place.section,
-                                 .messages = m_report.messages,
-                                 .forward = std::bind_front(&transfer::Forwarder::forward, &forwarder),
-                                 .remember = m_options.verify,
-                                 .room_counts_properties = m_target.queue.type == "quorum"};
+                                           .messages = m_report.messages,
+                                           .forward = std::bind_front(&transfer::Forwarder::forward, &forwarder),
+                                           .remember = m_options.verify,
+                                           .room_counts_properties = m_target.queue.type == "quorum"};
     if (room.max_length) {
         reading.room_messages = rest_of(*room.max_length, m_target.ready);
     }
@@ -262,7 +264,8 @@ void SectionLoad::publish(dumpfile::Reader& reader, transfer::Router& router, tr
             tally.failed = ledger.nacked + ledger.returned + ledger.refused + (source.objection().empty() ? 0 : 1);
             tally.first_failure = ledger.first_failure.empty() ? source.objection() : ledger.first_failure;
         }
-        report.account = {.handled = rest_of(loaded, m_report.earlier), .remaining = rest_of(m_report.messages, loaded)};
+        report.account = {.handled = rest_of(loaded, m_report.earlier),
+                          .remaining = rest_of(m_report.messages, loaded)};
         report.alterations = forwarder.alterations();
         report.hazard_key = forwarder.hazard_key();
         report.reconnects = ledger.reconnects;

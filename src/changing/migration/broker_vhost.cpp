@@ -351,9 +351,6 @@ Pass BrokerVhost::move(std::string const& from, std::string const& to, Expect ex
 Pass BrokerVhost::move_to(BrokerVhost& target, Mover::Queues const& queues, Expect expect)
 {
     if (expect == Expect::nothing && usage(queues.from).ready == 0) {
-        if (m_workload.relayed.contains(queues.to)) {
-            transfer::remove_relay(target.session_for(queues.to), {m_vhost, queues.from, queues.to});
-        }
         return {};
     }
     auto mover = m_mover;

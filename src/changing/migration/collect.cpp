@@ -8,7 +8,6 @@
 #include "session/management.hpp"
 #include "topology/collect.hpp"
 #include "transfer/queue_facts.hpp"
-#include "transfer/router.hpp"
 
 #include <fmt/format.h>
 
@@ -30,20 +29,6 @@ management::Answer<Links> get_links(session::Management& api, std::string const&
     auto const within = base::percent_encoded(vhost);
     return read_links(api.get("/api/parameters/shovel/" + within),
                       api.get("/api/parameters/federation-upstream/" + within));
-}
-
-/// Without the exchanges that an interrupted move has left. Their queues are added to `relayed`.
-topology::Topology lasting_topology(session::Management& api, std::string const& vhost, std::set<std::string>& relayed)
-{
-    auto all = topology::get_topology(api, vhost);
-    for (auto const& binding : all.bindings) {
-        if (transfer::is_relay(binding.source)) {
-            relayed.insert(binding.destination.name);
-        }
-    }
-    std::erase_if(all.exchanges, [](topology::Exchange const& one) { return transfer::is_relay(one.name); });
-    std::erase_if(all.bindings, [](topology::Binding const& one) { return transfer::is_relay(one.source); });
-    return all;
 }
 
 bool may_set_policies(session::Management& api)
@@ -94,7 +79,7 @@ Facts get_facts(session::Session& source, Mode mode)
     session::Management api(source, k_planning_time);
     auto const& vhost = source.settings().vhost;
     Facts facts{.mode = mode};
-    facts.source = lasting_topology(api, vhost, facts.relayed);
+    facts.source = topology::get_topology(api, vhost);
     facts.round_trip = measure_round_trip(api);
     facts.target = facts.source;
     facts.amqp10_clients = transfer::amqp10_connections(source);
@@ -151,7 +136,7 @@ bool get_target(session::Session& target, Facts& facts)
                         .vhost = vhost};
         return false;
     }
-    facts.target = lasting_topology(api, vhost, facts.relayed);
+    facts.target = topology::get_topology(api, vhost);
     heed_connection_limits(api, vhost, facts.connection_room);
     facts.round_trip = (facts.round_trip + measure_round_trip(api)) / 2;
     if (auto const links = get_links(api, vhost); management::value_of(links) != nullptr) {

@@ -60,7 +60,6 @@ struct Facts {
     std::string default_queue_type{};
     base::Told<bool> default_exchange_used{};    ///< in the source, by others, since the statistics began
     base::Told<std::size_t> amqp10_clients = 0U; ///< connections to the source
-    std::set<std::string> relayed{};             ///< queues of either vhost to which a killed move has left its relay
     std::optional<std::uint64_t> queue_room{};   ///< how many more queues max-queues allows in the source, if it is set
     std::optional<std::uint64_t> connection_room{}; ///< the same of max-connections, at both ends; 0 if not known
     base::Duration round_trip{};                    ///< of a request that costs the broker next to nothing

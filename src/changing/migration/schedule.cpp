@@ -44,8 +44,7 @@ constexpr Costs k_elsewhere{.queue = 0.03, .round_trips = 30, .binding = 0.002, 
 
 Workload workload_of(Facts const& facts)
 {
-    Workload workload{.relayed = facts.relayed,
-                      .queue_room = facts.queue_room,
+    Workload workload{.queue_room = facts.queue_room,
                       .connection_room = facts.connection_room,
                       .round_trip = facts.round_trip,
                       .nodes = facts.nodes,

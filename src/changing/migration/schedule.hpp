@@ -21,7 +21,6 @@ struct Workload {
     /// The exchanges that choose a queue by the order in which the queues were bound, and those queues.
     std::set<std::string> hash_exchanges{};
     std::set<std::string> shards{};
-    std::set<std::string> relayed{}; ///< queues to which a killed move has left its relay
     std::optional<std::uint64_t> queue_room{};
     std::optional<std::uint64_t> connection_room{};
     base::Duration round_trip{};

@@ -7,6 +7,7 @@
 #include "topology/binding_arguments.hpp"
 #include "topology/dead_letters.hpp"
 #include "topology/delayed.hpp"
+#include "transfer/router.hpp"
 #include "transfer/target_rules.hpp"
 
 #include <fmt/format.h>
@@ -207,13 +208,13 @@ private:
         };
         auto const bindings = model.bindings_to({topology::Kind::queue, m_queue.after.name});
         if (std::ranges::any_of(bindings, is_shared) || (m_facts.mode == Mode::in_place && !bindings.empty())) {
-            add({.key = "exchange",
-                 .text = fmt::format(
-                     "{}moved messages may show a temporary exchange. If a consumer republishes a message to the "
-                     "exchange that it came from, that message is lost (not with Celery)",
-                     m_facts.mode == Mode::in_place ? "if publishers are running, or other queues get the same keys, "
-                                                    : "other queues may get the same keys, so "),
-                 .remedy = "If the consumers of this queue republish, let them empty it first."});
+            add({.key = transfer::k_exchange_key,
+                 .text = fmt::format("{}moved messages may show an exchange rmqha.move.*, which stays bound to the queue",
+                                     m_facts.mode == Mode::in_place
+                                         ? "if publishers are running, or other queues get the same keys, "
+                                         : "other queues may get the same keys, so "),
+                 .remedy = "If its consumers never republish a message to the exchange that it came from, "
+                           "--accept temporary-exchange removes that at the end."});
         }
     }
 

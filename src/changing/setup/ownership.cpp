@@ -1,5 +1,6 @@
 #include "setup/ownership.hpp"
 
+#include "management/own_queues.hpp"
 #include "management/site_objects.hpp"
 #include "setup/pruning.hpp"
 #include "setup/topologies.hpp"
@@ -19,9 +20,10 @@ bool has_internal_purpose(Object const& object)
     return arguments != object.fields.end() && arguments->second.contains("\"x-internal-purpose\":");
 }
 
-bool is_of_site_pair(Identity const& id)
+bool is_of_rmqha(Identity const& id)
 {
-    return !id.names.empty() && management::is_site_object(id.names.back());
+    return !id.names.empty() && (management::is_site_object(id.names.back()) ||
+                                 (id.kind == Kind::exchange && management::is_relay(id.names.back())));
 }
 
 Owner owner_by_name(Identity const& id)
@@ -61,7 +63,7 @@ void set_aside_unmanaged(Desired& state, Listing listing)
         bool const is_own = listing == Listing::complete && object.id.kind == Kind::global_parameter &&
                             is_own_parameter(object.id.names.front());
         if (object.id.kind == Kind::binding ? std::ranges::any_of(needs_of(object.id), is_theirs)
-                                            : is_own || has_internal_purpose(object) || is_of_site_pair(object.id) ||
+                                            : is_own || has_internal_purpose(object) || is_of_rmqha(object.id) ||
                                                   owner_by_name(object.id) != Owner::nobody) {
             theirs.insert(object.id);
         }

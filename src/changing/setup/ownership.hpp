@@ -8,7 +8,7 @@ namespace rmqha::setup {
 enum class Listing { partial, complete };
 
 /// Moves what belongs to clients and plugins from `objects` to `unmanaged`: server-named queues, the queues of MQTT and
-/// STOMP subscribers, what federation links and `rmqha site` declare, and the bindings of all these.
+/// STOMP subscribers, what federation links and rmqha itself declare, and the bindings of all these.
 void set_aside_unmanaged(Desired& state, Listing listing);
 
 /// Moves the durable subscriptions of MQTT and STOMP clients back, which are worth restoring; but not those with

@@ -108,7 +108,7 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
             return note_hazard(std::move(*hazard));
         }
         if (way == Way::relay || way == Way::blind_copy) {
-            note_lost_exchange(queue, key);
+            note_lost_exchange(queue, key, address);
         }
         if (way == Way::blind_copy) {
             blind_copies.emplace_back(queue);
@@ -270,11 +270,19 @@ std::optional<Hazard> Forwarder::renaming_hazard(std::string const& queue, std::
     return key_hazard(model(), queue, *behavior, routing_key);
 }
 
-void Forwarder::note_lost_exchange(std::string const& queue, std::string const& routing_key)
+void Forwarder::note_lost_exchange(std::string const& queue, std::string const& routing_key,
+                                   Router::Address const& address)
 {
-    if (m_options.keys != Keys::kept && m_alterations.exchange++ == 0) {
-        m_session.console.warn(fmt::format("queue \"{}\": {}{}", queue, lost_exchange_text(routing_key),
-                                           m_options.is_planned ? "" : fmt::format(". {}", k_lost_exchange_remedy)));
+    if (m_options.keys == Keys::kept || m_alterations.exchange++ > 0) {
+        return;
+    }
+    auto const text = fmt::format("queue \"{}\": {}", queue, lost_exchange_text(routing_key));
+    if (address.way == Way::relay && (m_router.keeps_relays() || !is_relay(address.exchange))) {
+        m_session.console.note(fmt::format(R"({}. They show "{}", which stays bound to the queue for consumers that )"
+                                           "publish a message again",
+                                           text, address.exchange));
+    } else {
+        m_session.console.warn(text + ". If its consumers publish a message there again, it is lost");
     }
 }
 

@@ -30,7 +30,7 @@ bool has_amqp10_marks(std::string_view encoded_properties);
 /// Numbers of messages that do not arrive as they were published.
 struct Alterations {
     std::uint64_t routing_key = 0; ///< replaced by the name of the target
-    std::uint64_t exchange = 0;    ///< replaced by one that does not lead to the target afterwards
+    std::uint64_t exchange = 0;    ///< replaced by a relay, or by the default exchange with BCC
     std::uint64_t cc = 0;          ///< header removed
     std::uint64_t user_id = 0;     ///< removed
     std::uint64_t amqp10 = 0;      ///< show that they were converted from AMQP 1.0
@@ -66,8 +66,7 @@ struct ForwardOptions {
 /// allows. Not thread-safe.
 class Forwarder {
 public:
-    /// `session` is the one that publishes. Its console gets a warning before the first message that loses its
-    /// exchange.
+    /// `session` is the one that publishes. Its console is told of the first message that loses its exchange.
     Forwarder(session::Session& session, Router& router, ForwardOptions options);
 
     /// Fills in all but the body, and may use up the delivery's properties. Returns why the message has to stay in the
@@ -89,7 +88,7 @@ private:
     Router::Renaming renaming_of(amqp::Delivery const& delivery, bool is_republished, bool has_cc);
     std::optional<Hazard> renaming_hazard(std::string const& queue, std::string const& routing_key) const;
     topology::Model const* model() const { return m_options.model ? m_options.model() : nullptr; }
-    void note_lost_exchange(std::string const& queue, std::string const& routing_key);
+    void note_lost_exchange(std::string const& queue, std::string const& routing_key, Router::Address const& address);
     bool returns_by_exchange(Death const& death) const;
     std::optional<Hazard> take_origin_room(amqp::Delivery const& delivery, Death const& death);
     /// Returns its text.
@@ -112,9 +111,7 @@ private:
     std::string m_hazard_text;
 };
 
-/// What is said of messages that go through a relay, and what helps.
+/// What is said of messages that go through a relay.
 std::string lost_exchange_text(std::string const& routing_key);
-inline constexpr auto k_lost_exchange_remedy =
-    "If its consumers republish messages there, as Celery does for a retry, these are lost: use --replace-key.";
 
 } // namespace rmqha::transfer

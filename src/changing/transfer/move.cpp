@@ -30,7 +30,8 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
       m_target_amqp(there, {.command = fmt::format("queue {}", m_order.verb()), .quiet = true, .unstoppable = true}),
       m_source((m_order.preview ? inspect_queue : inspect_for_reading)(here, m_source_amqp, m_order.from)),
       m_browsing(m_source, mark_path(here.settings(), m_order.from)),
-      m_router(there, m_target_amqp, source_name(), [this] { return model(); }),
+      m_router(there, m_target_amqp, accepts(k_temporary_relay_key) || m_order.keys == Keys::kept ? source_name() : "",
+               [this] { return model(); }),
       m_report{.copy = m_order.copy, .from = {m_order.from, m_source.vhost, {}}, .to = {}}
 {
     m_report.retry = m_order.retry;
@@ -205,7 +206,7 @@ void Move::Run::find_differences()
                                                 : ", and it is not known how much it holds")});
     }
     if (auto const key = m_order.preview && m_order.keys == Keys::as_needed ? key_without_exchange() : std::nullopt) {
-        add({.key = "exchange", .text = lost_exchange_text(*key), .remedy = k_lost_exchange_remedy});
+        add({.impact = topology::Impact::note, .key = k_exchange_key, .text = lost_exchange_text(*key)});
     }
     if (m_order.preview ? !has_tag(m_there, "administrator") : !m_router.may_relay(m_order.to)) {
         add({.impact = m_order.preview ? topology::Impact::note : topology::Impact::change,

@@ -109,7 +109,7 @@ public:
     /// What was done so far.
     MoveReport const& report() const noexcept;
     /// Throws Error(no) for obstacles, and what ended it; report() is complete even then. Also when there is nothing to
-    /// move, it removes the relay that a killed run has left.
+    /// move, it removes the temporary relay that a killed run has left.
     void run(MoveProgress const& progress);
 
 private:

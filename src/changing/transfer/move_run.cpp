@@ -382,7 +382,7 @@ void Move::Run::clean_up()
     }
     settle();
     try {
-        if (m_target) {
+        if (m_target && !m_router.keeps_relays()) {
             m_router.may_relay(m_order.to);
         }
         m_router.remove_relays();

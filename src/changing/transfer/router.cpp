@@ -11,16 +11,7 @@
 
 namespace rmqha::transfer {
 
-namespace {
-
-constexpr std::string_view k_relay_prefix = "rmqha.move.";
-
-} // namespace
-
-bool is_relay(std::string_view exchange)
-{
-    return exchange.starts_with(k_relay_prefix);
-}
+using management::k_relay_prefix;
 
 Router::Router(session::Session& session, session::Amqp& amqp, std::string source,
                std::function<topology::Model const*()> model)
@@ -50,14 +41,15 @@ bool Router::may_relay(std::string const& queue)
     return relay_of(queue).permitted;
 }
 
-session::Amqp::Request Router::take_declaration(std::string const& queue)
+messaging::Preparation Router::take_declaration(std::string const& queue)
 {
     auto& relay = relay_of(queue);
     relay.declared = true;
-    return [name = relay.name, queue](amqp::Channel& channel, base::TimePoint deadline) {
-        channel.declare_exchange({.name = name, .type = "fanout", .auto_delete = true}, deadline);
-        channel.bind_queue({.source = name, .destination = queue}, deadline);
-    };
+    return {.exchange = relay.name,
+            .request = [name = relay.name, queue](amqp::Channel& channel, base::TimePoint deadline) {
+                channel.declare_exchange({.name = name, .type = "fanout", .auto_delete = true}, deadline);
+                channel.bind_queue({.source = name, .destination = queue}, deadline);
+            }};
 }
 
 Router::Address Router::address_for(std::string const& queue, Message const& message)
@@ -84,7 +76,7 @@ Router::Address Router::address_for(std::string const& queue, Message const& mes
     auto& relay = relay_of(queue);
     if (relay.permitted) {
         if (!relay.declared) {
-            std::ignore = m_amqp.attempt(take_declaration(queue)); // without the queue, the message is returned
+            std::ignore = m_amqp.attempt(take_declaration(queue).request); // without the queue, it is returned
         }
         return {Way::relay, relay.name};
     }
@@ -128,7 +120,7 @@ void Router::remove_relays()
 {
     for (auto& entry : m_relays) {
         auto& relay = entry.second;
-        if (relay.permitted) {
+        if (relay.permitted && !keeps_relays()) {
             std::ignore = m_amqp.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
                 channel.delete_exchange(relay.name, deadline);
             });
@@ -140,14 +132,6 @@ void Router::remove_relays()
 std::string lock_name(std::string const& source, std::string const& to)
 {
     return fmt::format("{}lock.{:016x}", k_relay_prefix, base::digest(to, base::digest(source)));
-}
-
-void remove_relay(session::Session& target, RelayedMove const& move)
-{
-    session::Amqp amqp(target, {.command = "queue move", .quiet = true});
-    Router router(target, amqp, fmt::format("{}/{}", move.source_vhost, move.from), [] { return nullptr; });
-    router.may_relay(move.to);
-    router.remove_relays();
 }
 
 } // namespace rmqha::transfer

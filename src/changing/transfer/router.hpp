@@ -1,5 +1,7 @@
 #pragma once
 
+#include "management/own_queues.hpp"
+#include "messaging/publisher.hpp"
 #include "session/amqp.hpp"
 #include "transfer/inflows.hpp"
 
@@ -11,17 +13,21 @@
 
 namespace rmqha::transfer {
 
-/// Whether this is the name of a relay: see Router.
-bool is_relay(std::string_view exchange);
+using management::is_relay;
+
+// Keys of --accept.
+inline constexpr auto k_exchange_key = "exchange";
+inline constexpr auto k_temporary_relay_key = "temporary-exchange"; ///< the relays of a run are removed at its end
 
 /// Decides how a message gets into one queue, and so which exchange and routing key its consumer sees. Consumers
 /// dispatch by the key, queues dead-letter by it, and some consumers publish a message again to that exchange and key.
 ///
 /// All of that keeps working with an exchange that routes the key to this queue alone. Without one, either the key
-/// goes, or the message takes a relay: an auto-delete fanout exchange that is bound to this queue alone. Its name
-/// follows from source and target, so a run that was killed leaves nothing that the next does not reuse and remove. A
-/// user who may not declare one publishes to the default exchange with the queue in the header BCC, unless the key is
-/// the name of another queue, which would get a copy. Whichever way it takes, a standby gets its copy. Not thread-safe.
+/// goes, or the message takes a relay: an auto-delete fanout exchange that is bound to this queue alone. It stays
+/// as long as the queue, so that a consumer's retry finds it. A temporary one is named after source and target, so a
+/// run that was killed leaves nothing that the next does not reuse and remove. A user who may not declare a relay
+/// publishes to the default exchange with the queue in the header BCC, unless the key is the name of another queue,
+/// which would get a copy. Whichever way it takes, a standby gets its copy. Not thread-safe.
 class Router {
 public:
     enum class Way {
@@ -45,21 +51,22 @@ public:
         std::string_view buffer{}; ///< of a standby, for the header BCC; valid while the router lives
     };
 
-    /// `session` and `amqp` are of the target's vhost. `source` tells this move from others. `model` gives that of the
-    /// vhost, or null; it is only called when that is needed.
+    /// `session` and `amqp` are of the target's vhost. `source` tells the temporary relays of this run from others;
+    /// empty: they stay. `model` gives that of the vhost, or null; it is only called when that is needed.
     Router(session::Session& session, session::Amqp& amqp, std::string source,
            std::function<topology::Model const*()> model);
 
     /// Whether the user may have a relay to this queue. Changes nothing.
     bool may_relay(std::string const& queue);
-    /// What declares the relay, for a caller who does so on the channel that publishes: other nodes may learn of it
-    /// late.
-    session::Amqp::Request take_declaration(std::string const& queue);
+    bool keeps_relays() const noexcept { return m_source.empty(); }
+    /// For PublishOptions::prepare: declares the relay on the channel that publishes, as other nodes may learn of it
+    /// late. Then address_for() leaves that to the publisher. The result may be called from any thread.
+    messaging::Preparation take_declaration(std::string const& queue);
 
     /// Declares the relay, unless that was done or taken.
     Address address_for(std::string const& queue, Message const& message);
 
-    /// Of all queues that it was asked about. Throws as session::Amqp::attempt.
+    /// The temporary ones of all queues that it was asked about. Throws as session::Amqp::attempt.
     void remove_relays();
 
 private:
@@ -81,17 +88,9 @@ private:
     std::unordered_map<std::string, bool> m_names; ///< keys that the broker was asked about
 };
 
-/// The name of the lock of a run: `source` as for its Router, `to` empty for several targets. A second run would publish
-/// the messages again, or remove the relays of the first. A user who is refused this lock cannot have relays either.
+/// The name of the lock of a run: `source` as for its Router, `to` empty for several targets. A second run would
+/// publish the messages again, or remove the relays of the first. A user who is refused this lock cannot have relays
+/// either.
 std::string lock_name(std::string const& source, std::string const& to);
-
-struct RelayedMove {
-    std::string source_vhost;
-    std::string from;
-    std::string to;
-};
-
-/// That of a move which was killed, if there is one. `target` is the session that published.
-void remove_relay(session::Session& target, RelayedMove const& move);
 
 } // namespace rmqha::transfer

@@ -56,6 +56,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "standby-in-use",
                                                                        "stream",
                                                                        "temporary",
+                                                                       "temporary-exchange",
                                                                        "transient",
                                                                        "transient-messages",
                                                                        "unchecked-queues",

@@ -188,6 +188,8 @@ Topology get_topology(session::Management& api, std::string const& vhost)
     topology.queues = api.get(path("queues"), read_queues, "queues");
     topology.exchanges = api.get(path("exchanges"), read_exchanges, "exchanges");
     topology.bindings = api.get(path("bindings"), read_bindings, "bindings");
+    std::erase_if(topology.exchanges, [](Exchange const& one) { return management::is_relay(one.name); });
+    std::erase_if(topology.bindings, [](Binding const& one) { return management::is_relay(one.source); });
     return topology;
 }
 
