@@ -25,7 +25,9 @@ void LateSafetyCopy::delivered(amqp::Delivery const& delivery)
         } catch (base::Error const& error) {
             m_session.console.detail(error.what());
         }
-        m_copy.emplace(m_session, facts, SafetyCopy::Options{.in_flight = m_prefetch, .accepted = {SafetyCopy::k_key}});
+        m_copy.emplace(
+            m_session, facts,
+            SafetyCopy::Options{.in_flight = m_prefetch, .accepted = {SafetyCopy::k_key}, .puts_back = false});
     }
     m_copy->delivered(delivery);
 }

@@ -9,6 +9,7 @@
 #include "session/amqp.hpp"
 #include "transfer/address.hpp"
 #include "transfer/browsing.hpp"
+#include "transfer/put_back.hpp"
 #include "transfer/room.hpp"
 
 #include <fmt/format.h>
@@ -79,6 +80,7 @@ SafetyCopy::SafetyCopy(session::Session& session, QueueFacts facts, Options cons
     : m_session(session),
       m_facts(std::move(facts)),
       m_is_optional(options.accepted.contains(k_key)),
+      m_puts_back(options.puts_back),
       m_counts_nacks(Browsing(m_facts, {}).counts_returns()),
       m_at_risk_from(Browsing(m_facts, {}).at_risk_from())
 {
@@ -288,6 +290,14 @@ void SafetyCopy::report(std::optional<std::uint64_t> dropped, std::uint64_t retu
 {
     auto const& name = m_facts.queue.name;
     auto const load = m_writer ? std::optional(keep_file()) : std::nullopt;
+    bool const dead_letters = m_facts.behavior && m_facts.behavior->dead_letter_exchange;
+    if (m_puts_back && load && !m_error && m_facts.behavior && !dead_letters &&
+        put_back(m_session, m_facts, m_file, returned)) {
+        std::filesystem::remove(m_file);
+        return m_session.console.warn(fmt::format(
+            "queue \"{}\" dropped {} at its delivery limit; rmqha has published {} again, behind the others", name,
+            base::counted(returned, "message"), returned == 1 ? "it" : "them"));
+    }
     m_dropped = {.messages = dropped.value_or(0), .file = load ? load->arguments.front() : ""};
     auto const copy = !load ? "No copy was saved."
                             : fmt::format("{} To put them back, run `{}`.",
@@ -301,7 +311,6 @@ void SafetyCopy::report(std::optional<std::uint64_t> dropped, std::uint64_t retu
                                                   "dropped messages that were requeued. {}",
                                                   name, copy));
     }
-    bool const dead_letters = m_facts.behavior && m_facts.behavior->dead_letter_exchange;
     m_session.console.error(fmt::format("queue \"{}\" has {} {} that had reached the delivery limit", name,
                                         dead_letters ? "dead-lettered" : "dropped", base::counted(*dropped, "message")),
                             (dead_letters ? "Look for them in its dead-letter queue first. " : "") + copy);

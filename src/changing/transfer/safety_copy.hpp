@@ -34,6 +34,7 @@ public:
     struct Options {
         std::optional<std::uint64_t> in_flight{}; ///< the most messages that are held at once; nothing: all
         std::set<std::string> accepted{};
+        bool puts_back = true; ///< false for a real consumer, whose failures the limit is there to count
     };
 
     /// Throws Error(unavailable) if there is no room for the file. Warns of the files of runs that were killed.
@@ -42,8 +43,9 @@ public:
 
     /// For each consumer of the queue. This must outlive it.
     void guard(messaging::ConsumeOptions& options);
-    /// After the last consumer has ended, in whatever way. Keeps the file if messages were dropped, or may have been,
-    /// and reports that with the command that loads it. Otherwise removes the file. Later calls change nothing.
+    /// After the last consumer has ended, in whatever way. Publishes the messages that were dropped to the queue again.
+    /// Where that fails, or they were dead-lettered or may still be there, it keeps the file, and reports that with the
+    /// command that loads it. Later calls change nothing.
     Dropped const& finish() noexcept;
 
     void delivered(amqp::Delivery const& delivery) override;
@@ -66,6 +68,7 @@ private:
     QueueFacts const m_facts;
     base::Stop const m_never; ///< the file is completed after an interrupt too
     bool const m_is_optional;
+    bool const m_puts_back;
     bool const m_counts_nacks;
     std::optional<std::int64_t> m_at_risk_from; ///< this x-delivery-count; nothing: no message is at risk
     std::uint64_t m_room = 0;                   ///< bytes
