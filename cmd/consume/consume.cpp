@@ -252,14 +252,15 @@ base::ExitCode watch_exchange(Context& context, ConsumeOptions const& options)
     std::vector<transfer::TapPlan> plans;
     std::vector<topology::Difference> risks;
     for (auto const& name : names) {
-        auto const& plan = plans.emplace_back(transfer::plan_tap(model, name, options.binding_keys));
+        auto const& plan = plans.emplace_back(transfer::plan_tap(
+            model, {name, options.binding_keys, context.accepted().contains(transfer::k_unroutable_key)}));
         if (!plan.warning.empty()) {
             context.console.warn((names.size() > 1 ? fmt::format(R"(exchange "{}": )", name) : "") + plan.warning);
         }
         if (!plan.risk.empty()) {
             risks.push_back({.impact = topology::Impact::loss,
                              .object = {topology::Kind::exchange, name},
-                             .key = "route",
+                             .key = plan.risk_key,
                              .text = plan.risk});
         }
     }

@@ -9,14 +9,16 @@ namespace {
 using TapKeys = std::vector<std::string>;
 
 /// For an exchange "x" that binds a queue with each of `bound`.
-transfer::TapPlan tap_on(topology::Exchange exchange, TapKeys const& bound, TapKeys const& keys = {})
+transfer::TapPlan tap_on(topology::Exchange exchange, TapKeys const& bound, TapKeys const& keys = {},
+                         std::set<std::string> const& accepted = {})
 {
     exchange.name = "x";
     topology::Topology state{.version = "4.2.5", .vhost = "/", .exchanges = {std::move(exchange)}};
     for (auto const& key : bound) {
         state.bindings.push_back({"x", {topology::Kind::queue, key.starts_with("tap") ? "rmqha.tap.1" : "q"}, key});
     }
-    return transfer::plan_tap(topology::Model(std::move(state)), "x", keys);
+    return transfer::plan_tap(topology::Model(std::move(state)),
+                              {"x", keys, accepted.contains(transfer::k_unroutable_key)});
 }
 
 TapKeys keys_in(transfer::TapPlan const& plan)
@@ -28,9 +30,12 @@ TapKeys keys_in(transfer::TapPlan const& plan)
 
 } // namespace
 
-TEST_CASE("a tap takes all of a topic exchange, and the bound keys of a direct one", "[transfer]")
+TEST_CASE("a tap takes the bound keys of an exchange, or all if that is accepted", "[transfer]")
 {
-    CHECK(keys_in(tap_on({.type = "topic"}, {"a.*"})) == TapKeys{"#"});
+    CHECK(keys_in(tap_on({.type = "topic"}, {"a.*"})) == TapKeys{"a.*"});
+    CHECK(keys_in(tap_on({.type = "topic"}, {"a.*"}, {}, {transfer::k_unroutable_key})) == TapKeys{"#"});
+    auto const narrowed = tap_on({.type = "topic"}, {"a.b", "c"}, {"a.*"});
+    CHECK((keys_in(narrowed) == TapKeys{"a.b", "c"} && narrowed.keys == TapKeys{"a.*"} && narrowed.follows));
     CHECK(keys_in(tap_on({.type = "topic"}, {"a.*"}, {"b", "c"})) == TapKeys{"b", "c"});
     auto const direct = tap_on({}, {"a", "b", "a", "tap of another"});
     CHECK(keys_in(direct) == TapKeys{"a", "b"});
@@ -39,14 +44,16 @@ TEST_CASE("a tap takes all of a topic exchange, and the bound keys of a direct o
           TapKeys{"#"});
 }
 
-TEST_CASE("a tap warns only if it makes messages routable", "[transfer]")
+TEST_CASE("a tap asks only if it makes messages routable", "[transfer]")
 {
-    CHECK_THAT(tap_on({.type = "topic"}, {"a.*"}).warning, Contains("not returned"));
-    CHECK_THAT(tap_on({.type = "topic"}, {"a.*"}, {"a.#"}).warning, Contains("not returned"));
-    CHECK_THAT(tap_on({.type = "fanout"}, {}).warning, Contains("not returned"));
-    CHECK(tap_on({.type = "topic"}, {"a.*"}, {"a.b"}).warning.empty());
-    CHECK(tap_on({.type = "topic"}, {"#"}).warning.empty());
-    CHECK(tap_on({.type = "fanout"}, {""}).warning.empty());
+    CHECK_THAT(tap_on({.type = "topic"}, {}).risk, Contains("not returned"));
+    CHECK_THAT(tap_on({.type = "topic"}, {"a.*"}, {"b"}).risk, Contains("not returned"));
+    CHECK_THAT(tap_on({.type = "fanout"}, {}).risk, Contains("not returned"));
+    CHECK(tap_on({.type = "topic"}, {"a.*"}).risk.empty());
+    CHECK(tap_on({.type = "topic"}, {"a.*"}, {"a.#"}).risk.empty());
+    CHECK(tap_on({.type = "topic"}, {"a.*"}, {"a.b"}).risk.empty());
+    CHECK(tap_on({.type = "topic"}, {"#"}).risk.empty());
+    CHECK(tap_on({.type = "fanout"}, {""}).risk.empty());
 }
 
 TEST_CASE("a tap asks before it takes from an alternate exchange, or lets an exchange be deleted", "[transfer]")
@@ -62,8 +69,8 @@ TEST_CASE("a tap asks before it takes from an alternate exchange, or lets an exc
 TEST_CASE("a tap is refused where it would get nothing, or more than copies", "[transfer]")
 {
     topology::Model const empty(topology::Topology{});
-    CHECK_THROWS_WITH(transfer::plan_tap(empty, "amq.default", {}), Contains("default exchange"));
-    CHECK_THROWS_WITH(transfer::plan_tap(empty, "x", {}), Contains("no such exchange"));
+    CHECK_THROWS_WITH(transfer::plan_tap(empty, {"amq.default"}), Contains("default exchange"));
+    CHECK_THROWS_WITH(transfer::plan_tap(empty, {"x"}), Contains("no such exchange"));
     CHECK_THROWS_WITH(tap_on({.type = "x-consistent-hash"}, {"1"}), Contains("a share"));
     CHECK_THROWS_WITH(tap_on({.type = "fanout"}, {}, {"k"}), Contains("ignores keys"));
     CHECK_THROWS_WITH(tap_on({}, {}), Contains("without bindings"));

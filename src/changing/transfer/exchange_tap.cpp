@@ -91,8 +91,10 @@ amqp::QueueSpec bounded_queue(std::string const& name, std::int64_t length, std:
 
 } // namespace
 
-TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std::vector<std::string> const& keys)
+TapPlan plan_tap(topology::Model const& model, TapOrder const& order)
 {
+    constexpr std::size_t k_most_followed = 1000; // bindings: they are read again each second
+    auto const& [exchange, keys, may_take_unroutable] = order;
     if (exchange.empty() || exchange == "amq.default") {
         throw base::Error(base::ExitCode::no, "nothing can be bound to the default exchange",
                           "Look into the queue instead: rmqha consume QUEUE --peek");
@@ -148,8 +150,22 @@ TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std:
     } else if (found->auto_delete && existing.empty()) {
         plan.risk = "the exchange is auto-delete, and will be deleted when this command ends";
     } else if (takes_unroutable) {
-        plan.warning =
-            "while this runs, mandatory messages that match no other binding are not returned to their publishers";
+        plan.risk =
+            "mandatory messages that match no other binding will be confirmed, not returned to their publishers";
+        plan.risk_key = k_unroutable_key;
+    }
+    bool const has_wildcards = keys.empty() || (type == "topic" && std::ranges::all_of(keys, [](auto const& key) {
+                                                    return key.find_first_of("*#") != std::string::npos;
+                                                }));
+    if (takes_unroutable && !may_take_unroutable && !alternate && has_wildcards && !existing.empty() &&
+        existing.size() <= k_most_followed) {
+        return {.exchange = exchange,
+                .bindings = copies_of(existing),
+                .warning = fmt::format("only messages that match one of its bindings are shown; to see the others too, "
+                                       "add --accept {}",
+                                       k_unroutable_key),
+                .follows = true,
+                .keys = keys};
     }
     return plan;
 }
@@ -175,11 +191,14 @@ std::string ExchangeTap::declare(amqp::Channel& channel, base::TimePoint deadlin
     m_overflow_tag = channel.consume(overflow, {}, deadline);
     std::scoped_lock const lock(m_mutex);
     m_name = name;
-    bool const follows = std::ranges::any_of(m_plans, &TapPlan::follows);
+    auto const following = std::ranges::find_if(m_plans, &TapPlan::follows);
+    bool const follows = following != m_plans.end();
     if (follows) {
         channel.declare_exchange(
-            {.name = name, .type = "fanout", .durable = false, .auto_delete = true, .internal = true}, deadline);
-        channel.bind_queue({.source = name, .destination = name}, deadline);
+            {.name = name, .type = "topic", .durable = false, .auto_delete = true, .internal = true}, deadline);
+        for (auto const& key : following->keys.empty() ? std::vector<std::string>{"#"} : following->keys) {
+            channel.bind_queue({.source = name, .destination = name, .routing_key = key}, deadline);
+        }
     }
     std::vector<std::string> exchanges;
     for (auto const& plan : m_plans) {
@@ -239,8 +258,8 @@ void ExchangeTap::follow(TapPlan& plan)
 bool ExchangeTap::intercepts(amqp::Delivery const& delivery)
 {
     if (bool const is_behind = m_is_behind; !std::exchange(m_was_behind, is_behind) && is_behind) {
-        m_session.console.warn("cannot read the exchange's bindings: if one is removed now, its messages will not "
-                               "reach the alternate exchange until this command ends");
+        m_session.console.warn("cannot read the exchange's bindings: if one is removed now, its messages count as "
+                               "routed until this command ends");
     }
     if (delivery.consumer_tag != m_overflow_tag) {
         return false;

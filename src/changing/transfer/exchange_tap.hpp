@@ -20,13 +20,23 @@ struct TapPlan {
     std::vector<amqp::BindingSpec> bindings{}; ///< without a destination
     std::string warning{};                     ///< what clients may notice
     std::string risk{};                        ///< what may be lost; the user has to agree
-    bool follows = false; ///< it copies the bindings of an exchange with an alternate exchange, and keeps them current
+    char const* risk_key = "route";            ///< of --accept
+    bool follows = false;                      ///< it copies the bindings of the exchange, and keeps them current
+    std::vector<std::string> keys{};           ///< of those copies, only the messages with these topics are shown
 };
 
-/// Without `keys`, all messages. But a direct exchange, and one with an alternate exchange, get copies of the bindings
-/// that they have. Throws Error(no) for an exchange that does not exist, or that might route a message to the tap
-/// instead of a queue. Pure.
-TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std::vector<std::string> const& keys);
+/// Of --accept: the tap also takes messages that no queue would get, so that their publishers do not get them back.
+inline constexpr auto k_unroutable_key = "unroutable-messages";
+
+struct TapOrder {
+    std::string exchange;
+    std::vector<std::string> keys{}; ///< empty: all
+    bool takes_unroutable = false;
+};
+
+/// Where the tap would take messages that reach no queue, it gets copies of the exchange's bindings instead. Throws
+/// Error(no) for an exchange that does not exist, or that might route a message to the tap instead of a queue. Pure.
+TapPlan plan_tap(topology::Model const& model, TapOrder const& order);
 
 /// An exclusive queue that drops its oldest copies when it is full, and so never holds up a publisher.
 class ExchangeTap final : public messaging::TemporaryQueue {
