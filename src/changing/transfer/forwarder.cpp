@@ -279,8 +279,9 @@ void Forwarder::note_lost_exchange(std::string const& queue, std::string const& 
     auto const text = fmt::format("queue \"{}\": {}", queue, lost_exchange_text(routing_key));
     if (address.way == Way::relay && (m_router.keeps_relays() || !is_relay(address.exchange))) {
         m_session.console.note(fmt::format(R"({}. They show "{}", which stays bound to the queue for consumers that )"
-                                           "publish a message again",
-                                           text, address.exchange));
+                                           "publish a message again{}",
+                                           text, address.exchange,
+                                           m_options.is_planned ? "" : "; --replace-key avoids that"));
     } else {
         m_session.console.warn(text + ". If its consumers publish a message there again, it is lost");
     }
@@ -348,6 +349,10 @@ std::optional<Hazard> Forwarder::hazard_of(amqp::Delivery const& delivery, std::
     bool const replaced = way == Way::key_replaced;
     if (auto hazard = replaced ? renaming_hazard(queue, routing_key) : std::nullopt; counts(hazard)) {
         return hazard;
+    }
+    if (way == Way::blind_copy && m_options.intact_from != nullptr && !m_options.accepted.contains(k_exchange_key)) {
+        return Hazard{k_exchange_key, "a consumer could not publish it again to the exchange that it would show, since "
+                                      "this user may not declare one; --replace-key avoids that"};
     }
     if (!m_options.queues || m_options.is_planned) {
         return std::nullopt;
