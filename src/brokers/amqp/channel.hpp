@@ -138,6 +138,10 @@ public:
     /// Right after a pump() that gave nothing.
     virtual Readiness readiness() const = 0;
 
+    /// Goes on with a further channel of the same connection, for a consumer that has just been cancelled. The messages
+    /// of the old one stay unacknowledged, and can still be settled one by one: delivery tags go on counting. From then
+    /// on the end of any channel is that of the connection. Returns false if the broker allows no more channels.
+    virtual bool open_next(base::TimePoint /*deadline*/) { return false; }
     /// Makes a fresh channel on the same connection (after Failure channel_closed, or to leave a bad one).
     virtual void reopen(base::TimePoint deadline) = 0;
     /// Ends channel and connection in good order; throws nothing, takes at most until the deadline.

@@ -324,7 +324,7 @@ void Connection::publish(Publication const& message)
                                                   .routing_key = short_text("routing key", message.routing_key),
                                                   .mandatory = message.mandatory,
                                                   .immediate = 0});
-        append_content(link.out(), Session::k_channel, message, link.frame_max());
+        append_content(link.out(), m_impl->session.channel(), message, link.frame_max());
     } catch (base::Error const&) {
         link.out().truncate(before);
         throw;
@@ -334,14 +334,14 @@ void Connection::publish(Publication const& message)
 void Connection::ack(std::uint64_t tag, bool multiple)
 {
     m_impl->session.require_channel();
-    m_impl->session.send(AMQP_BASIC_ACK_METHOD, amqp_basic_ack_t{.delivery_tag = tag, .multiple = multiple});
+    m_impl->session.settle(AMQP_BASIC_ACK_METHOD, amqp_basic_ack_t{.delivery_tag = tag, .multiple = multiple});
 }
 
 void Connection::reject(std::uint64_t tag, bool multiple, bool requeue)
 {
     m_impl->session.require_channel();
-    m_impl->session.send(AMQP_BASIC_NACK_METHOD,
-                         amqp_basic_nack_t{.delivery_tag = tag, .multiple = multiple, .requeue = requeue});
+    m_impl->session.settle(AMQP_BASIC_NACK_METHOD,
+                           amqp_basic_nack_t{.delivery_tag = tag, .multiple = multiple, .requeue = requeue});
 }
 
 std::size_t Connection::unsent() const
@@ -362,6 +362,11 @@ bool Connection::pump(Wait const& wait)
 Readiness Connection::readiness() const
 {
     return m_impl->session.link().readiness();
+}
+
+bool Connection::open_next(base::TimePoint deadline)
+{
+    return m_impl->session.open_next(deadline);
 }
 
 void Connection::reopen(base::TimePoint deadline)

@@ -88,6 +88,7 @@ public:
     bool blocked() const override;
     bool pump(Wait const& wait) override;
     Readiness readiness() const override;
+    bool open_next(base::TimePoint deadline) override;
     void reopen(base::TimePoint deadline) override;
     void close(base::TimePoint deadline) noexcept override;
 

@@ -38,6 +38,7 @@ public:
 
     /// Limits agreed in the handshake; before it, 128 KiB and channel 0 hold.
     void agree(std::uint32_t frame_max, std::uint16_t channel_max, base::milliseconds heartbeat);
+    void allow_channel(std::uint16_t channel) noexcept { m_channel_max = channel; }
     std::uint32_t frame_max() const noexcept { return m_frame_max; }
 
     /// From now on pump() hands the broker each new token of this login, whose password is the one that it has.

@@ -98,16 +98,18 @@ void Session::tune(OpenOptions const& options, Server& server, base::TimePoint d
                       fmt::format("protocol error by the peer: it allows only frames of {} bytes", theirs.frame_max));
     }
     constexpr std::int64_t k_most_heartbeat = 65535;
+    constexpr std::uint16_t k_most_channels = 2047; // RabbitMQ's default
     auto const ours =
         std::min<std::int64_t>(std::chrono::ceil<std::chrono::seconds>(options.heartbeat).count(), k_most_heartbeat);
     auto const heartbeat = ours == 0 ? std::uint16_t{0} : agreed(theirs.heartbeat, static_cast<std::uint16_t>(ours));
-    amqp_connection_tune_ok_t answer{.channel_max = agreed(theirs.channel_max, k_channel),
+    amqp_connection_tune_ok_t answer{.channel_max = agreed(theirs.channel_max, k_most_channels),
                                      .frame_max = agreed(theirs.frame_max, k_frame_max),
                                      .heartbeat = heartbeat};
     write_method(0, AMQP_CONNECTION_TUNE_OK_METHOD, &answer);
     server.heartbeat = std::chrono::seconds(heartbeat);
     server.frame_max = answer.frame_max;
-    m_link.agree(answer.frame_max, answer.channel_max, server.heartbeat);
+    m_channel_max = answer.channel_max;
+    m_link.agree(answer.frame_max, k_channel, server.heartbeat);
 }
 
 void Session::log_in(OpenOptions const& options, Server& server, base::TimePoint deadline)

@@ -35,7 +35,7 @@ std::string name_of(amqp_method_number_t id)
 constexpr std::size_t k_method_id = 4; // bytes
 
 template <typename Method>
-void begin_delivery(ContentAssembler& content, Method const& method, amqp_bytes_t consumer_tag)
+void begin_delivery(ContentAssembler& content, Method const& method, amqp_bytes_t consumer_tag, std::uint64_t tag)
 {
     auto const assign = [](std::string& into, amqp_bytes_t from) {
         into.clear();
@@ -47,7 +47,7 @@ void begin_delivery(ContentAssembler& content, Method const& method, amqp_bytes_
     assign(delivery.consumer_tag, consumer_tag);
     assign(delivery.exchange, method.exchange);
     assign(delivery.routing_key, method.routing_key);
-    delivery.delivery_tag = method.delivery_tag;
+    delivery.delivery_tag = tag;
     delivery.redelivered = method.redelivered != 0;
 }
 
@@ -156,12 +156,14 @@ void Session::on_channel_method(amqp_method_number_t id, std::span<char const> a
     }
     case AMQP_BASIC_DELIVER_METHOD: {
         auto const& deliver = m_decoder.method<amqp_basic_deliver_t>(id, arguments);
-        begin_delivery(m_content, deliver, deliver.consumer_tag);
+        m_newest_tag = m_earlier_tags.back() + deliver.delivery_tag;
+        begin_delivery(m_content, deliver, deliver.consumer_tag, m_newest_tag);
         return;
     }
     case AMQP_BASIC_GET_OK_METHOD: {
         auto const& got = m_decoder.method<amqp_basic_get_ok_t>(id, arguments);
-        begin_delivery(m_content, got, amqp_empty_bytes);
+        m_newest_tag = m_earlier_tags.back() + got.delivery_tag;
+        begin_delivery(m_content, got, amqp_empty_bytes, m_newest_tag);
         return;
     }
     case AMQP_BASIC_GET_EMPTY_METHOD:
@@ -198,6 +200,10 @@ void Session::on_channel_method(amqp_method_number_t id, std::span<char const> a
     case AMQP_CHANNEL_CLOSE_METHOD: {
         auto const& close = m_decoder.method<amqp_channel_close_t>(id, arguments);
         m_channel_open = false;
+        if (channel() > k_channel) {
+            auto const failure = failure_of_close(true, close.reply_code, text(close.reply_text));
+            throw Failure(FailureKind::lost, failure.what(), 0, failure.hint());
+        }
         m_content.reset();
         send(AMQP_CHANNEL_CLOSE_OK_METHOD, amqp_channel_close_ok_t{});
         m_link.send_some(); // until it has it, the broker may close once more
@@ -243,13 +249,29 @@ void Session::open_channel(base::TimePoint deadline)
     m_content.reset();
     m_asked = 0;
     amqp_channel_open_t open{};
-    write_method(k_channel, AMQP_CHANNEL_OPEN_METHOD, &open);
+    write_method(channel(), AMQP_CHANNEL_OPEN_METHOD, &open);
     await_reply(AMQP_CHANNEL_OPEN_OK_METHOD, deadline, AMQP_CHANNEL_OPEN_METHOD);
     m_channel_open = true;
 }
 
+bool Session::open_next(base::TimePoint deadline)
+{
+    require_channel();
+    if (channel() == m_channel_max) {
+        return false;
+    }
+    m_earlier_tags.push_back(m_newest_tag);
+    m_link.allow_channel(channel());
+    open_channel(deadline);
+    return true;
+}
+
 void Session::reopen_channel(base::TimePoint deadline)
 {
+    if (channel() > k_channel) {
+        throw Failure(FailureKind::lost, "giving up the connection with all its channels");
+    }
+    m_newest_tag = 0;
     if (m_channel_open) {
         m_channel_open = false;
         m_leaving = true;

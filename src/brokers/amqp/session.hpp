@@ -6,7 +6,9 @@
 #include "amqp/content.hpp"
 #include "amqp/link.hpp"
 
+#include <algorithm>
 #include <string>
+#include <vector>
 
 namespace rmqha::amqp {
 
@@ -23,7 +25,8 @@ public:
     }
     bool blocked() const noexcept { return m_blocked; }
 
-    static constexpr std::uint16_t k_channel = 1;
+    static constexpr std::uint16_t k_channel = 1; ///< the first
+    std::uint16_t channel() const noexcept { return static_cast<std::uint16_t>(m_earlier_tags.size()); }
 
     /// Sends the protocol header and takes the answer; fills in what the server said of itself. Throws Failure.
     void await_greeting(OpenOptions const& options, Server& server, base::TimePoint deadline);
@@ -31,6 +34,8 @@ public:
     void log_in(OpenOptions const& options, Server& server, base::TimePoint deadline);
     /// Closes the channel if it is open and opens it afresh; confirms and deliveries of the old one are dropped.
     void reopen_channel(base::TimePoint deadline);
+    /// Channel::open_next.
+    bool open_next(base::TimePoint deadline);
     /// Says goodbye and waits for the answer. Throws Failure, never Interrupted.
     void close(base::TimePoint deadline);
 
@@ -38,7 +43,16 @@ public:
     template <typename Method>
     void send(amqp_method_number_t id, Method method)
     {
-        write_method(k_channel, id, &method);
+        write_method(channel(), id, &method);
+    }
+
+    /// Sends basic.ack or basic.nack on the channel that has delivered the message.
+    template <typename Method>
+    void settle(amqp_method_number_t id, Method method)
+    {
+        auto const after = std::lower_bound(m_earlier_tags.begin() + 1, m_earlier_tags.end(), method.delivery_tag);
+        method.delivery_tag -= *std::prev(after);
+        write_method(static_cast<std::uint16_t>(after - m_earlier_tags.begin()), id, &method);
     }
 
     /// Sends a method and waits for its answer, which stays valid until the next call.
@@ -46,7 +60,7 @@ public:
     Reply const& call(amqp_method_number_t id, Method method, amqp_method_number_t reply, base::TimePoint deadline)
     {
         require_channel();
-        write_method(k_channel, id, &method);
+        write_method(channel(), id, &method);
         return await<Reply>(reply, deadline, id);
     }
 
@@ -87,6 +101,9 @@ private:
     amqp_method_number_t m_awaited = 0;
     bool m_replied = false;
     int m_asked = 0; ///< answers to ask_for_queue that are still to come, before those to later calls
+    std::vector<std::uint64_t> m_earlier_tags{0}; ///< for each channel: the deliveries of those before it
+    std::uint64_t m_newest_tag = 0;
+    std::uint16_t m_channel_max = k_channel;
     bool m_channel_open = false;
     bool m_blocked = false;
     bool m_leaving = false; ///< the channel: what still comes of it is dropped

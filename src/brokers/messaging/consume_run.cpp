@@ -189,6 +189,35 @@ bool ConsumeRun::look_past_kept()
     return full;
 }
 
+std::uint64_t ConsumeRun::most_kept() const
+{
+    constexpr std::uint64_t k_few = 200;
+    constexpr std::uint64_t k_most_channels = 2000;
+    return m_options.spreads_kept
+               ? std::clamp<std::uint64_t>(m_options.count.value_or(0) / k_most_channels, k_few, k_most_prefetch / 2)
+               : 0;
+}
+
+/// The next subscription begins after the last delivery of this one, so the order stays. A classic queue keeps it also
+/// when the messages go back.
+void ConsumeRun::spread_kept()
+{
+    if (most_kept() == 0 || m_kept < most_kept() || !m_subscribed || enough_sent()) {
+        return;
+    }
+    unsubscribe(answer_by());
+    m_kept = 0;
+    try {
+        m_options.spreads_kept = m_at.channel->open_next(answer_by());
+    } catch (amqp::Failure const& failure) {
+        if (failure.cause() != amqp::Cause::limit) {
+            throw;
+        }
+        m_options.spreads_kept = false; // a limit of the user or the node, which has cost the connection
+        throw amqp::Failure(amqp::FailureKind::lost, failure.what());
+    }
+}
+
 /// A quorum queue without a leader gives nothing either. It ends no subscription before it has one again (measured),
 /// and what it holds comes to the next. Returns whether there may be such messages. A subscription of which nothing
 /// came is not followed by another: where every answer is late this would never end.
@@ -317,7 +346,9 @@ void ConsumeRun::check_alone(std::uint32_t ours, base::TimePoint deadline)
 /// 0, which a quorum queue takes for 2,000 (measured).
 std::uint16_t ConsumeRun::prefetch() const
 {
-    std::uint64_t const most = m_options.prefetch == 0 ? k_most_prefetch : m_options.prefetch;
+    std::uint64_t const most = most_kept() > 0           ? 2 * most_kept()
+                               : m_options.prefetch == 0 ? k_most_prefetch
+                                                         : m_options.prefetch;
     auto const wanted = m_options.count ? missing() - m_arrived.size() : most;
     return static_cast<std::uint16_t>(std::clamp<std::uint64_t>(wanted, 1, most));
 }
@@ -364,6 +395,8 @@ bool ConsumeRun::turn(Handler& handler)
     look_past_paused(handler);
     if (more && m_kept == k_most_prefetch) {
         look_past_kept();
+    } else if (more) {
+        spread_kept();
     }
     return more;
 }

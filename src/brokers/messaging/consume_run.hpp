@@ -45,6 +45,9 @@ private:
     bool heed_answer();
     void look_past_paused(Handler const& handler);
     bool look_past_kept();
+    /// The kept messages that call for another channel; 0: no number does.
+    std::uint64_t most_kept() const;
+    void spread_kept();
     bool look_past_outage();
     bool look_past_loss();
     /// What the connection held goes back to the queue, sooner or later.

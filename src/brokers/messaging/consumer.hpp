@@ -49,6 +49,9 @@ struct ConsumeOptions {
     bool nack_rest = false;
     /// What a lost channel had kept comes again. With this it is waited for, and counts only once towards `count`.
     bool rereads_kept = false;
+    /// For a classic queue of which some messages are kept and others acknowledged, with a prefetch of 0. The broker
+    /// searches all that a channel keeps for each acknowledgement, so the consumer takes a new one now and then.
+    bool spreads_kept = false;
     base::Duration linger{};      ///< see amqp::Wait
     ReturnGuard* guard = nullptr; ///< may be null
     TemporaryQueue* temporary = nullptr; ///< in place of `queue`; may be null

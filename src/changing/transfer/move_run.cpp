@@ -316,6 +316,7 @@ void Move::Run::add_filter(PumpOptions& options)
     options.source.count = until_idle ? std::nullopt : Count(m_source.ready > 0 ? m_source.ready : m_order.window);
     options.source.prefetch = stream ? m_order.window : 0;
     options.source.rereads_kept = true;
+    options.source.spreads_kept = !m_order.copy && m_source.queue.type == "classic";
 }
 
 bool Move::Run::pump_once(PumpOptions const& options, MoveProgress const& progress)

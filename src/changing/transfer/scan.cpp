@@ -252,6 +252,7 @@ void Scan::read_ready(Visitor const& visitor, std::uint64_t ready)
     copy.guard(options);
     if (m_options.gives_back()) {
         options.prefetch = 0; // what is kept takes places for good
+        options.spreads_kept = m_options.removes && m_facts.queue.type == "classic";
     }
     using Mode = ScanHandlerOptions::Mode;
     consume(options,
@@ -370,8 +371,8 @@ void Scan::read_stream(Visitor const& visitor, StreamProgress const& earlier)
     bool const reached_end =
         end ? tally.reached_end_offset : tally.next_offset.value_or(earlier.next_offset) > last_chunk;
     if (!reached_end) { // at least one is missing
-        m_evidence.before =
-            earlier.selected + tally.read + std::max<std::uint64_t>(rest_of(m_facts.ready, read_earlier + tally.read), 1);
+        m_evidence.before = earlier.selected + tally.read +
+                            std::max<std::uint64_t>(rest_of(m_facts.ready, read_earlier + tally.read), 1);
     }
     if (reached_end && tally.selected != count) { // retention may have shortened it meanwhile
         auto const read = read_earlier + tally.read;

@@ -71,7 +71,9 @@ bool ScanHandler::advance(std::span<pollfd const> /*waits*/, std::vector<messagi
     constexpr auto k_progress_interval = std::chrono::milliseconds(100);
     auto const now = m_clock.now();
     bool const removes = m_options.mode == ScanMode::remove;
-    if (m_pending.messages > 0 && (!removes || m_pending.messages >= k_prefetch / 2 || now >= m_secure_at)) {
+    constexpr std::uint64_t k_selected_batch = 100; // the broker may send only a few hundred ahead: see spreads_kept
+    auto const batch = m_options.selection.empty() ? k_prefetch / 2U : k_selected_batch;
+    if (m_pending.messages > 0 && (!removes || m_pending.messages >= batch || now >= m_secure_at)) {
         auto const given = m_singles.empty() ? std::vector{m_pending} : std::exchange(m_singles, {});
         auto const messages = m_pending.messages;
         m_pending.messages = 0; // after a failure to secure them they must go back
