@@ -24,40 +24,6 @@ Topology with_builtin_exchanges(Topology topology)
     return topology;
 }
 
-/// An empty key has no words.
-std::vector<std::string_view> words_in(std::string_view key)
-{
-    std::vector<std::string_view> words;
-    for (std::size_t at = 0; !key.empty() && at <= key.size();) {
-        auto const end = std::min(key.find('.', at), key.size());
-        words.push_back(key.substr(at, end - at));
-        at = end + 1;
-    }
-    return words;
-}
-
-/// The words of a binding's key before its first wildcard: "a.b" of "a.b.*.c". Every key that it matches begins so.
-std::string_view literal_prefix(Binding const* binding)
-{
-    std::string_view const key = binding->routing_key;
-    auto const dot = key.rfind('.', key.find_first_of("*#"));
-    return key.substr(0, dot == std::string_view::npos ? 0 : dot);
-}
-
-/// Adds those of the bindings with wildcards, sorted by literal_prefix(), that match the key.
-void add_wildcard_matches(std::vector<Binding const*> const& wildcards, std::string_view key,
-                          std::vector<Binding const*>& matching)
-{
-    for (std::size_t end = 0; end <= key.size(); ++end) {
-        if (end == 0 || end == key.size() || key[end] == '.') {
-            auto const prefix = key.substr(0, end);
-            std::copy_if(std::ranges::lower_bound(wildcards, prefix, {}, literal_prefix),
-                         std::ranges::upper_bound(wildcards, prefix, {}, literal_prefix), std::back_inserter(matching),
-                         [key](Binding const* one) { return topic_matches(one->routing_key, key); });
-        }
-    }
-}
-
 /// The management API shows a void value, which only asks for the header to be present, as "undefined".
 bool headers_match(Arguments const& wanted, Arguments const& headers)
 {
@@ -101,22 +67,6 @@ std::vector<Header> telling_headers(Binding const& binding, std::map<Header, std
 
 } // namespace
 
-bool topic_matches(std::string_view pattern, std::string_view routing_key)
-{
-    auto const words = words_in(routing_key);
-    std::vector<bool> matched(words.size() + 1); // whether the pattern so far matches the first i words
-    matched[0] = true;
-    for (auto const part : words_in(pattern)) {
-        std::vector<bool> next(matched.size());
-        for (std::size_t i = 0; i < next.size(); ++i) {
-            next[i] = part == "#" ? matched[i] || (i > 0 && next[i - 1])
-                                  : i > 0 && matched[i - 1] && (part == "*" || part == words[i - 1]);
-        }
-        matched = std::move(next);
-    }
-    return matched.back();
-}
-
 Model::Model(Topology topology)
     : m_topology(with_builtin_exchanges(std::move(topology))),
       m_policies(m_topology.version, m_topology.vhost, m_topology.policies)
@@ -132,12 +82,11 @@ Model::Model(Topology topology)
         outgoing.all.push_back(&one);
         outgoing.by_key.emplace(one.routing_key, &one);
         if (one.routing_key.find_first_of("*#") != std::string::npos) {
-            outgoing.wildcards.push_back(&one);
+            outgoing.wildcards.add(one);
         }
         m_incoming[one.destination].push_back(&one);
     }
     for (auto& [source, outgoing] : m_outgoing) {
-        std::ranges::sort(outgoing.wildcards, {}, literal_prefix);
         if (auto const* const one = exchange(std::string(source)); one == nullptr || routing_type(*one) != "headers") {
             continue;
         }
@@ -193,7 +142,7 @@ std::pair<std::vector<Binding const*>, bool> Model::matches(Exchange const& exch
             matching.push_back(one->second);
         }
         if (type == "topic") {
-            add_wildcard_matches(outgoing.wildcards, *message.routing_key, matching);
+            matching.append_range(outgoing.wildcards.matching(*message.routing_key));
         }
     } else if (type == "headers" && message.headers) {
         std::vector<Header> headers(message.headers->begin(), message.headers->end());

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "topology/behavior.hpp"
+#include "topology/topic_index.hpp"
 
 #include <map>
 #include <optional>
@@ -33,9 +34,6 @@ struct Hop {
     Binding const* binding = nullptr; ///< null: to its alternate exchange, or from the default exchange
 };
 
-/// Whether a topic exchange's binding key matches a routing key.
-bool topic_matches(std::string_view pattern, std::string_view routing_key);
-
 /// Answers what happens to a message in a topology. Pure; built in O(n log n). Pointers stay valid while it lives.
 class Model {
 public:
@@ -67,7 +65,7 @@ private:
     struct Outgoing {
         std::vector<Binding const*> all;
         std::multimap<std::string_view, Binding const*> by_key;
-        std::vector<Binding const*> wildcards; ///< those whose key has "*" or "#"
+        TopicIndex wildcards; ///< those whose key has "*" or "#"
         /// By name and value of a header without which they cannot match; {"", ""} for those that have none.
         std::multimap<std::pair<std::string_view, std::string_view>, Binding const*> by_header;
     };
