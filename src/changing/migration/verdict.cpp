@@ -138,7 +138,7 @@ private:
             return;
         }
         auto const& model = m_models.after;
-        bool const kept = !dead_letter_queues(model, m_behavior, std::nullopt).empty();
+        bool const kept = may_keep_dead_letters(model, m_behavior);
         bool const chosen = m_queue.after.arguments.contains("x-delivery-limit") ||
                             model.policies().effective(m_queue.after).definition.contains("delivery-limit");
         add({.verdict = kept || chosen ? Verdict::ready : Verdict::meaning,
@@ -209,10 +209,10 @@ private:
         auto const bindings = model.bindings_to({topology::Kind::queue, m_queue.after.name});
         if (std::ranges::any_of(bindings, is_shared) || (m_facts.mode == Mode::in_place && !bindings.empty())) {
             add({.key = transfer::k_exchange_key,
-                 .text = fmt::format("{}moved messages may show an exchange rmqha.move.*, which stays bound to the queue",
-                                     m_facts.mode == Mode::in_place
-                                         ? "if publishers are running, or other queues get the same keys, "
-                                         : "other queues may get the same keys, so "),
+                 .text = fmt::format(
+                     "{}moved messages may show an exchange rmqha.move.*, which stays bound to the queue",
+                     m_facts.mode == Mode::in_place ? "if publishers are running, or other queues get the same keys, "
+                                                    : "other queues may get the same keys, so "),
                  .remedy = "If its consumers never republish a message to the exchange that it came from, "
                            "--accept temporary-exchange removes that at the end."});
         }

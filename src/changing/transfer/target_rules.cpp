@@ -60,7 +60,7 @@ std::optional<Difference> ttl_difference(Comparison const& queues)
         return said(Impact::unknown, "it is not known where their dead-letter exchange routes them");
     }
     bool const by_queue_name = target.dead_letter_exchange->empty() && !target.dead_letter_routing_key;
-    if (!by_queue_name && dead_letter_queues(*queues.model, target, std::nullopt).empty()) {
+    if (!by_queue_name && !may_keep_dead_letters(*queues.model, target)) {
         return said(Impact::loss, fmt::format("the dead-letter exchange \"{}\" routes them to no queue",
                                               *target.dead_letter_exchange));
     }

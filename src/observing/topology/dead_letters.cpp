@@ -117,6 +117,13 @@ std::set<std::string> dead_letter_queues(Model const& model, QueueBehavior const
     return model.route({.exchange = *queue.dead_letter_exchange, .routing_key = own_key ? own_key : key}).queues;
 }
 
+bool may_keep_dead_letters(Model const& model, QueueBehavior const& queue)
+{
+    return queue.dead_letter_exchange && !queue.dead_letter_routing_key
+               ? model.leads_to_queue(*queue.dead_letter_exchange)
+               : !dead_letter_queues(model, queue, std::nullopt).empty();
+}
+
 std::vector<Message> dead_letters_of(Model const& model, Queue const& queue)
 {
     auto const letter = model.dead_letters(queue);

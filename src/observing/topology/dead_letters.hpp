@@ -26,6 +26,9 @@ bool is_expiring_delay_queue(Queue const& queue);
 std::set<std::string> dead_letter_queues(Model const& model, QueueBehavior const& queue,
                                          std::optional<std::string> const& key);
 
+/// Whether there are such queues for some key.
+bool may_keep_dead_letters(Model const& model, QueueBehavior const& queue);
+
 /// The dead letters of a queue as they enter its dead-letter exchange, one for each key that they can have.
 std::vector<Message> dead_letters_of(Model const& model, Queue const& queue);
 

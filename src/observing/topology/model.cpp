@@ -207,6 +207,15 @@ Route Model::route(Message const& message, std::vector<Hop>* hops) const
     return result;
 }
 
+bool Model::leads_to_queue(std::string const& exchange) const
+{
+    auto const is_to_queue = [this](Binding const* one) {
+        return one->destination.kind == Kind::queue && queue(one->destination.name) != nullptr;
+    };
+    return (this->exchange(exchange) != nullptr && std::ranges::any_of(bindings_from(exchange), is_to_queue)) ||
+           !route({exchange}).queues.empty();
+}
+
 std::optional<Message> Model::dead_letters(Queue const& queue) const
 {
     auto settings = behavior(queue);

@@ -57,6 +57,8 @@ public:
     /// Follows bindings, also from exchange to exchange, and alternate exchanges. The default exchange with an open
     /// key reaches no queue in particular, and so none. Appends the steps to `hops`, each after one that leads to it.
     Route route(Message const& message, std::vector<Hop>* hops = nullptr) const;
+    /// Whether a message with any key and headers can get from the exchange to a queue. Stops at the first.
+    bool leads_to_queue(std::string const& exchange) const;
     /// The dead letters of a queue as they enter its dead-letter exchange; nothing when it has none.
     std::optional<Message> dead_letters(Queue const& queue) const;
 
