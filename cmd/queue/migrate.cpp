@@ -15,6 +15,7 @@
 #include "session/identity.hpp"
 #include "session/lock.hpp"
 #include "session/management.hpp"
+#include "transfer/hint.hpp"
 
 #include <fmt/format.h>
 
@@ -88,9 +89,14 @@ migration::Facts facts_for(session::Session& source, session::Session* target, M
     if (unnamed_cluster) {
         facts.target = {.version = {}, .vhost = facts.source.vhost};
         facts.default_queue_type.clear();
-    } else if (target != nullptr && !migration::get_target(*target, facts) && !options.plan) {
-        throw base::Error(base::ExitCode::no, fmt::format("the target has no vhost \"{}\"", facts.target.vhost),
-                          "Create it, and give this user permissions in it: see `rmqha setup apply`.");
+    }
+    try {
+        if (target != nullptr && !migration::get_target(*target, facts) && !options.plan) {
+            throw base::Error(base::ExitCode::no, fmt::format("the target has no vhost \"{}\"", facts.target.vhost),
+                              "Create it, and give this user permissions in it: see `rmqha setup apply`.");
+        }
+    } catch (base::Error const& error) {
+        throw transfer::about_target(error, source, *target);
     }
     if (options.plan && !options.version.empty()) {
         facts.target.version = options.version;
@@ -216,6 +222,9 @@ ExitStatus migrate(Context& context, MigrateOptions options)
     auto* const target = other ? &*other : nullptr;
     auto const lock = options.plan || context.dry_run() ? nullptr : migration::lock_vhost(context);
     auto facts = facts_for(context, target, options);
+    if (lock && facts.queue_room == 0U) {
+        lock->give_up({base::ExitCode::no, "max-queues leaves no room for a lock beside a spare queue"});
+    }
     auto const begun = choose(context, options.choice, facts);
     if (facts.queues.empty() && begun.empty() && !options.way.rollback) {
         context.console.note(k_nothing_to_migrate);

@@ -1,7 +1,10 @@
 #include "transfer/hint.hpp"
 
+#include "base/remedy.hpp"
 #include "base/shell.hpp"
 #include "config/configuration.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -32,6 +35,17 @@ std::string queue_command(session::Session& session, QueueCommand command, std::
         }
     }
     return "rmqha queue " + base::shell_line(command.words());
+}
+
+base::Error about_target(base::Error const& error, session::Session& source, session::Session& target)
+{
+    auto const& there = target.settings();
+    bool const is_elsewhere = there.context != source.settings().context;
+    if (!is_elsewhere && there.vhost == source.settings().vhost) {
+        return error;
+    }
+    return {error.code(), is_elsewhere ? fmt::format("context \"{}\": {}", there.context, error.what()) : error.what(),
+            base::as_typed(error.hint(), {.context = is_elsewhere ? there.context : "", .vhost = there.vhost})};
 }
 
 } // namespace rmqha::transfer

@@ -40,7 +40,11 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
     check_source();
     if (!m_order.to.empty()) {
         session::Amqp interruptible(there, {.command = fmt::format("queue {}", m_order.verb())});
-        m_target = inspect_queue(there, interruptible, m_order.to);
+        try {
+            m_target = inspect_queue(there, interruptible, m_order.to);
+        } catch (base::Error const& error) {
+            throw about_target(error, here, there);
+        }
         m_target_had = m_target->ready;
         auto const& context = there.settings().context;
         m_report.to = {m_order.to, m_target->vhost, context == here.settings().context ? "" : context};
@@ -206,7 +210,11 @@ void Move::Run::find_differences()
                                                 : ", and it is not known how much it holds")});
     }
     if (auto const key = m_order.preview && m_order.keys == Keys::as_needed ? key_without_exchange() : std::nullopt) {
-        add({.impact = topology::Impact::note, .key = k_exchange_key, .text = lost_exchange_text(*key)});
+        add({.impact = topology::Impact::note,
+             .key = k_exchange_key,
+             .text = lost_exchange_text(*key),
+             .remedy = "They will show an exchange rmqha.move.*, which stays bound to the queue; --replace-key avoids "
+                       "that."});
     }
     if (m_order.preview ? !has_tag(m_there, "administrator") : !m_router.may_relay(m_order.to)) {
         add({.impact = m_order.preview ? topology::Impact::note : topology::Impact::change,
