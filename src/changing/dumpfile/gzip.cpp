@@ -42,6 +42,28 @@ std::string gzip_member(std::string_view plain)
     return member;
 }
 
+std::optional<std::string> inflated(std::string_view packed, std::size_t largest)
+{
+    constexpr int k_either_header = MAX_WBITS + 32;
+    z_stream stream{};
+    if (inflateInit2(&stream, k_either_header) != Z_OK) {
+        throw std::bad_alloc();
+    }
+    std::unique_ptr<z_stream, int (*)(z_stream*)> const guard(&stream, inflateEnd);
+    stream.next_in = zlib_bytes(packed.data());
+    stream.avail_in = static_cast<uInt>(packed.size());
+    std::string plain;
+    int status = Z_OK;
+    while (status == Z_OK && plain.size() < largest) {
+        plain.resize(std::min(largest, 2 * (plain.size() + packed.size()) + 1));
+        stream.next_out = zlib_bytes(plain.data() + stream.total_out);
+        stream.avail_out = static_cast<uInt>(plain.size() - stream.total_out);
+        status = inflate(&stream, Z_NO_FLUSH);
+    }
+    plain.resize(stream.total_out);
+    return status == Z_STREAM_END && stream.avail_in == 0 ? std::optional(std::move(plain)) : std::nullopt;
+}
+
 std::uint32_t crc32_of(std::string_view bytes, std::uint32_t before)
 {
     return bytes.empty() ? before : static_cast<std::uint32_t>(crc32_z(before, zlib_bytes(bytes.data()), bytes.size()));

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -10,6 +11,9 @@ namespace rmqha::dumpfile {
 
 /// The bytes as one gzip member (RFC 1952), compressed for speed.
 std::string gzip_member(std::string_view plain);
+
+/// What one gzip or zlib stream holds; nothing if it is neither, or holds more than `largest` bytes.
+std::optional<std::string> inflated(std::string_view packed, std::size_t largest);
 
 /// The CRC-32 of gzip, continued from `before`.
 std::uint32_t crc32_of(std::string_view bytes, std::uint32_t before = 0);

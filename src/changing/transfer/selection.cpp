@@ -3,10 +3,12 @@
 #include "base/error.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
+#include "dumpfile/gzip.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cmath>
 #include <utility>
@@ -69,6 +71,19 @@ char const* example_of(MessageField::Unit unit)
     default:
         return "a number";
     }
+}
+
+/// By its first bytes, its content-encoding, or the header of Celery and others.
+bool is_compressed(MessageView const& message)
+{
+    constexpr std::array<std::string_view, 9> k_encodings{"gzip", "x-gzip", "deflate", "zlib",  "br",
+                                                          "zstd", "bzip2",  "lz4",     "snappy"};
+    auto const& properties = message.properties();
+    auto const encoding = folded(properties.content_encoding.value_or(""));
+    auto const header = std::ranges::find(properties.headers, "compression", &amqp::Field::name);
+    return message.delivery().body.starts_with("\x1f\x8b\x08") ||
+           std::ranges::contains(k_encodings, encoding.substr(0, encoding.find_first_of(":,"))) ||
+           (header != properties.headers.end() && text_of(header->value).starts_with("application/"));
 }
 
 /// As x-death writes it.
@@ -183,7 +198,16 @@ Match Selection::match(MessageView const& message) const
 {
     auto result = Match::yes;
     for (auto const& condition : m_conditions) {
-        auto const value = condition.field.value_in(message);
+        constexpr std::size_t k_largest_unpacked = 64U << 20U;
+        auto value = condition.field.value_in(message);
+        if (value && condition.field.name() == "body" && is_compressed(message)) {
+            auto plain = dumpfile::inflated(value->text, k_largest_unpacked);
+            if (!plain) {
+                result = Match::undecided;
+                continue;
+            }
+            value->text = std::move(*plain);
+        }
         if (!value && condition.field.unit() == MessageField::Unit::duration) {
             result = Match::unknown_age;
         } else if (auto const is_met = value ? holds(condition, *value) : condition.negated; !is_met) {
@@ -197,9 +221,9 @@ Match Selection::match(MessageView const& message) const
 
 std::string undecided_text(std::uint64_t messages)
 {
-    return fmt::format(
-        "not selected: {} on which the pattern of --where takes too long; simplify it, or leave out a leading .*",
-        base::counted(messages, "message"));
+    return fmt::format("not selected: {} on which the pattern of --where takes too long (simplify it, or leave out a "
+                       "leading .*), or with a compressed body that rmqha cannot unpack",
+                       base::counted(messages, "message"));
 }
 
 bool is_condition(std::string const& text)

@@ -14,7 +14,7 @@ enum class Match {
     yes,
     no,
     unknown_age, ///< all else matches, but the message carries no time to tell its age by
-    undecided,   ///< all else matches, but a pattern takes too long on it
+    undecided,   ///< all else matches, but a pattern takes too long on it, or its body cannot be unpacked
 };
 
 /// The messages that meet all conditions of --where. Pure.
