@@ -85,13 +85,7 @@ std::vector<Repeat> merge_names(std::vector<Repeat> const& repeats)
         }
         auto& sum = merged.emplace_back(group.front());
         for (auto const& more : std::span(group).subspan(1)) {
-            sum.times += more.times;
-            sum.first = std::min(sum.first, more.first);
-            sum.last = std::max(sum.last, more.last);
-            for (auto const& [client, times] : more.clients) {
-                sum.clients[client] += times;
-            }
-            sum.connections.insert(more.connections.begin(), more.connections.end());
+            add_to(sum, more);
         }
     }
     return merged;

@@ -5,7 +5,7 @@
 namespace rmqha::logs {
 namespace {
 
-constexpr std::size_t k_most_groups = 200; // of each kind and degree of detail
+constexpr std::size_t k_most_groups = 400; // of each kind
 constexpr std::size_t k_most_clients = 20;
 
 enum class Names { kept, dropped };
@@ -30,6 +30,23 @@ std::string shape_of(std::string_view text, Names names)
     return shape;
 }
 
+/// The more frequent half stays. The others lose their names, and if that leaves too many, their texts.
+void merge_rarest(std::map<std::string, Repeat>& groups)
+{
+    std::vector<std::pair<std::string, Repeat>> all(groups.begin(), groups.end());
+    std::ranges::stable_sort(all, std::greater(), [](auto const& one) { return one.second.times; });
+    auto const rare = all.begin() + std::ssize(all) / 2;
+    groups = {all.begin(), rare};
+    for (auto& [key, group] : std::ranges::subrange(rare, all.end())) {
+        auto const rough = without_names(group.text);
+        bool const keeps_text = !key.empty() && (groups.size() < k_most_groups / 4 * 3 || groups.contains(rough));
+        group.text = keeps_text ? rough : "(various others)";
+        if (auto const [place, is_new] = groups.try_emplace(keeps_text ? rough : "", group); !is_new) {
+            add_to(place->second, group);
+        }
+    }
+}
+
 } // namespace
 
 std::string without_names(std::string_view text)
@@ -37,23 +54,32 @@ std::string without_names(std::string_view text)
     return shape_of(text, Names::dropped);
 }
 
+void add_to(Repeat& sum, Repeat const& more)
+{
+    sum.times += more.times;
+    sum.first = std::min(sum.first, more.first);
+    sum.last = std::max(sum.last, more.last);
+    sum.nodes.insert(more.nodes.begin(), more.nodes.end());
+    for (auto const& [client, times] : more.clients) {
+        if (sum.clients.size() < k_most_clients || sum.clients.contains(client)) {
+            sum.clients[client] += times;
+        }
+    }
+    for (auto const& entry : more.connections) {
+        if (sum.clients.contains(entry.first)) {
+            sum.connections.insert(entry);
+        }
+    }
+}
+
 Repeat& Repeats::group_of(Event const& event)
 {
     auto& groups = m_groups[event.kind];
-    auto const place = [&](std::string const& key, std::string const& text, std::size_t most) -> Repeat* {
-        if (auto const known = groups.find(key); known != groups.end()) {
-            return &known->second;
-        }
-        return groups.size() >= most
-                   ? nullptr
-                   : &groups.emplace(key, Repeat{event.kind, text, 0, event.time, event.time}).first->second;
-    };
-    if (auto* const exact = place(shape_of(event.detail, Names::kept), event.detail, k_most_groups)) {
-        return *exact;
+    auto const key = shape_of(event.detail, Names::kept);
+    if (groups.size() >= k_most_groups && !groups.contains(key)) {
+        merge_rarest(groups);
     }
-    auto const rough = without_names(event.detail);
-    auto* const alike = place(rough, rough, 2 * k_most_groups);
-    return alike != nullptr ? *alike : *place("", "(various others)", SIZE_MAX);
+    return groups.try_emplace(key, Repeat{event.kind, event.detail, 0, event.time, event.time}).first->second;
 }
 
 void Repeats::add(Event const& event)

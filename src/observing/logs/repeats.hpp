@@ -26,8 +26,11 @@ struct Repeat {
 /// What texts have in common that differ only in numbers and quoted names: "no queue '…' in vhost '…'".
 std::string without_names(std::string_view text);
 
+/// Counts the events of `more` in `sum` too.
+void add_to(Repeat& sum, Repeat const& more);
+
 /// Groups events whose details differ only in numbers outside quotes. However many different ones come, it keeps a few
-/// hundred groups: beyond that it ignores quoted names too, and in the end the text. Not thread-safe.
+/// hundred groups: the rarest then lose their quoted names, and in the end their text. Not thread-safe.
 class Repeats {
 public:
     /// Ignores all kinds but client_refused, login_refused and other_error.
