@@ -151,7 +151,7 @@ void run_rounds(Context& context, CompareOptions const& options, std::vector<Var
             takes_foreign[name] = load.takes_foreign;
             auto result = run_load(context, target_of(context, clusters, name), load);
             context.stop.throw_if_requested(); // it was cut short
-            require_complete(result);
+            require_complete(context.console, result);
             result.name = variants[i].name;
             candidates[i].rounds.push_back(std::move(result));
         }

@@ -255,7 +255,7 @@ bench::Result run_load(Context& context, workload::Target const& target, BenchLo
     return result;
 }
 
-void require_complete(bench::Result const& result)
+void require_complete(output::Console& console, bench::Result const& result)
 {
     if (result.met_foreign) {
         throw Error(ExitCode::no, "the run was cut short by a message of another publisher, which stays in its queue",
@@ -264,6 +264,10 @@ void require_complete(bench::Result const& result)
     if (result.late) {
         throw Error(ExitCode::timeout, "the deadline passed before the run was complete",
                     "Allow more time with --deadline, or omit it.");
+    }
+    if (result.account && result.account->unreachable > 0) {
+        console.warn_incomplete(fmt::format("{} may be lost: no node could count what is left in the queues",
+                                            base::counted(result.account->unreachable, "message")));
     }
 }
 

@@ -69,6 +69,6 @@ bench::Result run_load(Context& context, workload::Target const& target, BenchLo
                        BenchObserver const& observer = {});
 
 /// Throws Error(timeout) when the target's deadline has cut the load short, and Error(no) when a foreign message has.
-void require_complete(bench::Result const& result);
+void require_complete(output::Console& console, bench::Result const& result);
 
 } // namespace rmqha::cmd

@@ -136,7 +136,7 @@ ExitCode run(Context& context, RunOptions const& options)
         console.error(fmt::format("agent {}: its last data is missing from the result", agent), "");
     }
     context.stop.throw_if_requested();
-    require_complete(result);
+    require_complete(console, result);
     lines.require_written();
     if (!result.lost_agents.empty()) {
         return ExitCode::partial;

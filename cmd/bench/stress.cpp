@@ -155,7 +155,7 @@ ExitCode stress(Context& context, StressOptions const& options)
         console.error(failure, "");
     }
     context.stop.throw_if_requested();
-    require_complete(report.result);
+    require_complete(console, report.result);
     return !failures.empty() ? ExitCode::no : faults.problem().empty() ? ExitCode::ok : ExitCode::partial;
 }
 
