@@ -98,7 +98,8 @@ std::unique_ptr<messaging::Source> open_records(PublishInput const& input, messa
                                                 std::function<void(std::string const&)> const& warn)
 {
     // An envelope is longer than its body, by a third when that is base64.
-    auto const limit = input.ndjson ? 2 * k_largest_body : k_largest_body;
+    constexpr std::size_t k_largest_envelope = 700U << 20U;
+    auto const limit = input.ndjson ? k_largest_envelope : k_largest_body;
     if (input.null || input.raw) {
         return messaging::make_record_source(
             open_input(input.file), std::move(prototype),

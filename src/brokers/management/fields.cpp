@@ -121,25 +121,29 @@ std::optional<Problem> for_each_item(http::Result const& result, std::function<v
     }
     using Event = json::parse_event_t;
     bool in_list = false;
-    bool too_deep = false;
+    constexpr std::size_t k_most_items = 1'000'000;
+    std::size_t items = 0;
     auto const look = [&](int depth, Event event, json& item) {
         in_list = in_list || (depth == 0 && event == Event::array_start);
         if (depth > base::k_deepest_json) {
-            too_deep = true;
-            return false;
+            throw Problem{Problem::Kind::unreadable, "the answer is nested too deeply"};
         }
         bool const whole = event == Event::object_end || event == Event::array_end || event == Event::value;
         if (depth != 1 || !in_list || !whole) {
             return true;
         }
+        if (item.is_array() || ++items > k_most_items) {
+            throw unreadable(item.is_array() ? "a list of objects" : "a list of at most a million objects");
+        }
         take(item);
         return false; // it need not be kept
     };
-    json const body = json::parse(std::get<http::Response>(result).body, look, false);
-    if (too_deep) {
-        return Problem{Problem::Kind::unreadable, "the answer is nested too deeply"};
+    try { // nothing else stops the parser
+        json const body = json::parse(std::get<http::Response>(result).body, look, false);
+        return body.is_array() ? std::nullopt : std::optional(unreadable("a JSON array"));
+    } catch (Problem const& problem) {
+        return problem;
     }
-    return body.is_array() ? std::nullopt : std::optional(unreadable("a JSON array"));
 }
 
 std::string missing_field(nlohmann::json const& object, std::span<char const* const> fields)

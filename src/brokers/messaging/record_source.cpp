@@ -1,5 +1,6 @@
 #include "base/digest.hpp"
 #include "base/error.hpp"
+#include "base/growth.hpp"
 #include "base/units.hpp"
 #include "messaging/line_form.hpp"
 #include "messaging/line_source.hpp"
@@ -281,7 +282,7 @@ private:
         m_buffer.erase(0, m_begin);
         m_begin = 0;
         auto const held = m_buffer.size();
-        m_buffer.resize(held + k_chunk);
+        base::resize_within(m_buffer, held + k_chunk, m_options.limit + 2 * k_chunk);
         auto const got = ::read(m_fd.get(), m_buffer.data() + held, k_chunk);
         auto const error = errno;
         m_buffer.resize(held + (got > 0 ? static_cast<std::size_t>(got) : 0));

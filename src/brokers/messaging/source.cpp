@@ -1,5 +1,6 @@
 #include "base/digest.hpp"
 #include "base/error.hpp"
+#include "base/growth.hpp"
 #include "base/units.hpp"
 #include "base/wait.hpp"
 #include "messaging/source_around.hpp"
@@ -158,7 +159,7 @@ std::string read_whole(int fd, WholeOptions const& options, base::Stop const& st
             base::fail(base::ExitCode::timeout, "the deadline passed before the input ended");
         }
         auto const held = body.size();
-        body.resize(held + k_chunk);
+        base::resize_within(body, held + k_chunk, options.limit + k_chunk);
         auto const got = ::read(fd, body.data() + held, k_chunk);
         auto const error = errno;
         body.resize(held + (got > 0 ? static_cast<std::size_t>(got) : 0));

@@ -1,5 +1,7 @@
 #include "dumpfile/gzip.hpp"
 
+#include "base/growth.hpp"
+
 #include <zlib.h>
 
 #include <algorithm>
@@ -89,7 +91,7 @@ MemberReader::Result MemberReader::next(std::string& plain)
         if (m_unread.empty()) {
             return stream.total_in == 0 ? Result::end : Result::cut;
         }
-        plain.resize(stream.total_out + k_chunk);
+        base::resize_within(plain, stream.total_out + k_chunk, m_largest + k_chunk);
         stream.next_in = zlib_bytes(m_unread.data());
         stream.avail_in = static_cast<uInt>(m_unread.size());
         stream.next_out = zlib_bytes(plain.data() + stream.total_out);

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include <cstddef>
+#include <cstdint>
 
 namespace rmqha::base {
 namespace {
@@ -22,9 +23,8 @@ std::size_t end_of_string(std::string_view json, std::size_t at)
     }
 }
 
-} // namespace
-
-bool is_too_deep(std::string_view json)
+/// Whether it is too deep, or has more than `most` lists and objects.
+bool exceeds(std::string_view json, std::size_t most)
 {
     int depth = 0;
     for (std::size_t at = 0; at < json.size(); ++at) {
@@ -32,7 +32,7 @@ bool is_too_deep(std::string_view json)
         if (letter == '"') {
             at = end_of_string(json, at);
         } else if (letter == '[' || letter == '{') {
-            if (++depth > k_deepest_json) {
+            if (++depth > k_deepest_json || most-- == 0) {
                 return true;
             }
         } else if (letter == ']' || letter == '}') {
@@ -42,10 +42,18 @@ bool is_too_deep(std::string_view json)
     return false;
 }
 
+} // namespace
+
+bool is_too_deep(std::string_view json)
+{
+    return exceeds(json, SIZE_MAX);
+}
+
 template <typename Json>
 Json parsed_json(std::string_view text)
 {
-    if (is_too_deep(text)) {
+    constexpr std::size_t k_most_containers = 4'000'000; // each takes 20 times the memory of an empty one's text
+    if (exceeds(text, k_most_containers)) {
         return Json(Json::value_t::discarded);
     }
     return Json::parse(text, nullptr, false);

@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
@@ -72,6 +73,22 @@ std::optional<Time> time_of(std::string const& text)
                 "Use a file written by rmqha monitor record or rmqha monitor status --format json.");
 }
 
+constexpr std::size_t k_largest_moment = 128U << 20U;
+
+/// As std::getline, but stops beyond k_largest_moment.
+bool read_line(std::istream& in, std::string& line)
+{
+    line.clear();
+    std::array<char, 65536> part; // NOLINT(cppcoreguidelines-pro-type-member-init): filled by getline
+    while (!in.getline(part.data(), part.size()) && !in.eof() && !in.bad() && line.size() <= k_largest_moment) {
+        line.append(part.data(), part.size() - 1);
+        in.clear();
+    }
+    auto const read = static_cast<std::size_t>(in.gcount());
+    line.append(part.data(), in.good() ? read - 1 : read);
+    return in.good() || !line.empty();
+}
+
 [[noreturn]] void cannot_write(std::filesystem::path const& path)
 {
     base::fail(ExitCode::unavailable, "cannot write {}: {}", path.string(), std::strerror(errno));
@@ -115,7 +132,10 @@ Recording::Recording(std::filesystem::path path) : m_path(std::move(path))
     std::string page; // a JSON document of several lines, as status prints it
     std::uint64_t offset = 0;
     std::uint64_t page_offset = 0;
-    while (std::getline(in, line)) {
+    while (read_line(in, line)) {
+        if (line.size() + page.size() > k_largest_moment) {
+            refuse(m_path, "has a snapshot of more than " + base::format_size(k_largest_moment));
+        }
         if (line == "{") {
             m_damaged += page.empty() ? 0U : 1U;
             page = line;
