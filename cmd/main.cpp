@@ -33,7 +33,7 @@ void keep_standard_descriptors()
     } catch (std::bad_alloc const&) {
         constexpr std::string_view k_message = "rmqha: error: out of memory\n";
         [[maybe_unused]] auto const written = ::write(STDERR_FILENO, k_message.data(), k_message.size());
-        std::_Exit(static_cast<int>(rmqha::base::ExitCode::internal));
+        std::_Exit(static_cast<int>(rmqha::base::ExitCode::unavailable));
     } catch (std::exception const& error) {
         rmqha::output::Console().error(error.what(),
                                        "This is a bug in rmqha. Please report it with the command you ran.");

@@ -124,7 +124,8 @@ base::Error failure()
     } catch (base::Interrupted const& interrupted) {
         return {code_of(interrupted), "interrupted"};
     } catch (std::bad_alloc const&) {
-        return {ExitCode::internal, "out of memory"};
+        return {ExitCode::unavailable, "out of memory",
+                "Raise the memory limit of this process, or work on less at a time; see LIMITS in rmqha(1)."};
     } catch (std::exception const& error) {
         return {ExitCode::internal, fmt::format("unexpected error: {}", error.what()),
                 "This is a bug in rmqha. Please report it with the command you ran."};
