@@ -96,14 +96,14 @@ logs::Diagnosis diagnosis_of_nodes(Context& context, logs::DiagnoseOptions const
     return diagnosis;
 }
 
-std::vector<logs::LogInput> named_logs(DiagnoseOptions const& options)
+std::vector<logs::LogInput> named_logs(DiagnoseOptions const& options, base::Stop const& stop)
 {
     if (std::count(options.logs.begin(), options.logs.end(), "-") > 1) {
         throw Error(ExitCode::usage, "-: given twice", "Standard input can only be used for one log.");
     }
     std::vector<logs::LogInput> inputs;
     for (auto const& path : options.logs) {
-        auto const logs = path == "-" ? std::nullopt : bundle::logs_in(path);
+        auto const logs = path == "-" ? std::nullopt : bundle::logs_in(path, stop);
         std::ranges::copy(logs.value_or(std::vector<logs::LogInput>{{path, {}}}), std::back_inserter(inputs));
     }
     return inputs;
@@ -174,7 +174,7 @@ ExitCode diagnose(Context& context, DiagnoseOptions const& options)
     }
     logs::LogReader::Patience const patience{.deadline = context.deadline(base::milliseconds::max()), .stop = context.stop};
     auto const diagnosis = options.logs.empty() ? diagnosis_of_nodes(context, wanted, patience)
-                                                : logs::diagnose(named_logs(options), wanted, patience);
+                                                : logs::diagnose(named_logs(options, context.stop), wanted, patience);
     tell_problems(context, diagnosis);
     if (wanted.since) {
         tell_begun_late(context, diagnosis, *wanted.since, options.logs.empty());

@@ -36,7 +36,7 @@ void read_file(std::string_view input)
         dumpfile::check_file(s_file, stop);
         return;
     }
-    for (auto const& log : bundle::logs_in(s_file).value_or(std::vector<logs::LogInput>{})) {
+    for (auto const& log : bundle::logs_in(s_file, base::Stop()).value_or(std::vector<logs::LogInput>{})) {
         while (!log.fetch(base::k_never, stop).empty()) {
         }
     }

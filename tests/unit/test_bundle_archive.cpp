@@ -18,7 +18,7 @@ TEST_CASE("the log of a node with a long name is found in a bundle, also after t
     CHECK(base::run({.argv = {"sh", "-c", script}, .folder = folder.path()}, base::k_never, stop).output ==
           node + ".log\n");
     for (auto const* const archive : {"ours.tgz", "gnu.tar"}) {
-        auto const logs = bundle::logs_in(folder.path() / archive).value();
+        auto const logs = bundle::logs_in(folder.path() / archive, base::Stop()).value();
         REQUIRE(logs.size() == 1);
         CHECK(logs.front().node == node);
         CHECK(logs.front().fetch(base::k_never, stop) == "a line\n");
@@ -32,5 +32,6 @@ TEST_CASE("a log whose name version 0.3.0 has cut is still read")
         R"(n=logs/rabbit@$(printf %088d 0) && mkdir logs && echo line >$n && tar cf cut.tar --format=ustar $n)";
     REQUIRE(base::run({.argv = {"sh", "-c", script}, .folder = folder.path()}, base::k_never, base::Stop()).status ==
             0);
-    CHECK(bundle::logs_in(folder.path() / "cut.tar").value().at(0).node == "rabbit@" + std::string(88, '0'));
+    CHECK(bundle::logs_in(folder.path() / "cut.tar", base::Stop()).value().at(0).node ==
+          "rabbit@" + std::string(88, '0'));
 }

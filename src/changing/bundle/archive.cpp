@@ -89,15 +89,26 @@ Unpacker open_archive(std::string const& path)
     return file == nullptr ? nullptr : Unpacker(file, ::gzclose);
 }
 
+constexpr std::uint64_t k_read_block = 1U << 18U;
+
+/// Not gzseek(), which unpacks gigabytes without heeding a stop.
+void skip(Unpacker const& file, std::uint64_t bytes, base::Stop const& stop)
+{
+    std::string block(std::min(bytes, k_read_block), '\0');
+    for (int got = 1; bytes > 0 && got > 0; bytes -= static_cast<std::uint64_t>(std::max(got, 0))) {
+        stop.throw_if_requested();
+        got = ::gzread(file.get(), block.data(), static_cast<unsigned>(std::min(bytes, k_read_block)));
+    }
+}
+
 logs::Fetch fetch_of(std::string const& path, z_off_t offset, std::uint64_t size)
 {
     return [path, offset, left = size, file = Unpacker()](base::TimePoint /*deadline*/,
                                                           base::Stop const& stop) mutable {
-        constexpr std::uint64_t k_read_block = 1U << 18U;
         stop.throw_if_requested();
         if (!file) {
             file = open_archive(path);
-            ::gzseek(file.get(), offset, SEEK_SET); // zlib fails for a null file, here and below
+            skip(file, static_cast<std::uint64_t>(offset), stop); // zlib fails for a null file, here and below
         }
         std::string block(std::min(left, k_read_block), '\0');
         if (::gzread(file.get(), block.data(), static_cast<unsigned>(block.size())) != static_cast<int>(block.size())) {
@@ -128,7 +139,7 @@ std::string archive_of(std::string const& folder, std::vector<File> const& files
     return dumpfile::gzip_member(tar);
 }
 
-std::optional<std::vector<logs::LogInput>> logs_in(std::string const& path)
+std::optional<std::vector<logs::LogInput>> logs_in(std::string const& path, base::Stop const& stop)
 {
     std::error_code ignored;
     auto const file = std::filesystem::is_regular_file(path, ignored) ? open_archive(path) : nullptr;
@@ -141,6 +152,7 @@ std::optional<std::vector<logs::LogInput>> logs_in(std::string const& path)
     std::string long_name;
     while (file && ::gzread(file.get(), header.data(), k_tar_block) == k_tar_block &&
            field(k_magic).starts_with("ustar")) {
+        stop.throw_if_requested();
         auto& found = logs ? *logs : logs.emplace();
         std::uint64_t size = 0;
         auto const digits = field(k_size);
@@ -166,7 +178,7 @@ std::optional<std::vector<logs::LogInput>> logs_in(std::string const& path)
                              .fetch = fetch_of(path, ::gztell(file.get()), size),
                              .is_output = name.contains(node + ".log.output")});
         }
-        ::gzseek(file.get(), static_cast<z_off_t>(padded(size)), SEEK_CUR);
+        skip(file, padded(size), stop);
     }
     if (logs && logs->empty()) {
         throw base::Error(base::ExitCode::data, path + ": the archive has no log of a node, or is cut off",

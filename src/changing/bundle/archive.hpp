@@ -21,6 +21,6 @@ std::string archive_of(std::string const& folder, std::vector<File> const& files
 
 /// The logs in an archive, each read in blocks when it is asked for. Nothing if the file is no tar file, with or
 /// without gzip. Throws Error(data) if it has no logs.
-std::optional<std::vector<logs::LogInput>> logs_in(std::string const& path);
+std::optional<std::vector<logs::LogInput>> logs_in(std::string const& path, base::Stop const& stop);
 
 } // namespace rmqha::bundle
