@@ -21,8 +21,14 @@ std::string column_key(std::string name)
 }
 
 /// Source for what begins a formula: OWASP, "CSV Injection".
-std::string csv_text(std::string text)
+std::string csv_text(std::string_view raw)
 {
+    std::string text; // a terminal may show the file: of the control characters, only those that CSV can quote stay
+    for (auto end = raw.find_first_of("\t\r\n"); end != std::string_view::npos; end = raw.find_first_of("\t\r\n")) {
+        text += escaped(raw.substr(0, end)) + raw[end];
+        raw.remove_prefix(end + 1);
+    }
+    text += escaped(raw);
     auto const first = text.find_first_not_of(' ');
     if (first != std::string::npos && std::string_view("=+-@\t\r\n'").contains(text[first])) {
         text.insert(0, 1, '\'');
