@@ -40,7 +40,12 @@ public:
     MemoryChannel(MemoryChannel const&) = delete;
     MemoryChannel& operator=(MemoryChannel const&) = delete;
     // NOLINTNEXTLINE(bugprone-exception-escape): the JSON that it builds is well formed
-    ~MemoryChannel() override { end_channel(); }
+    ~MemoryChannel() override
+    {
+        end_channel();
+        std::scoped_lock const lock(m_broker.mutex);
+        m_broker.queues.erase(m_exclusive);
+    }
 
     void listen(amqp::Listener* listener) override { m_listener = listener; }
     void heed(base::Stop const& stop) override { m_stop = &stop; }
@@ -60,6 +65,9 @@ public:
                 auto const arguments = json_of(spec.arguments);
                 m_broker.queues.try_emplace(spec.name,
                                             MemoryQueue{arguments.value("x-queue-type", "classic"), arguments});
+            }
+            if (spec.exclusive) {
+                m_exclusive = spec.name;
             }
             auto const& one = queue(spec.name);
             if (one.type == "stream") {
@@ -409,6 +417,7 @@ private:
     std::vector<std::function<void(amqp::Listener&)>> m_events;
     std::map<std::uint64_t, std::pair<std::string, StoredMessage>> m_unacknowledged; ///< with their queues, by tag
     std::string m_consumed;                                                          ///< the queue
+    std::string m_exclusive;                                                         ///< likewise
     std::size_t m_offset = 0;
     std::uint16_t m_prefetch = 0;
     std::uint64_t m_delivered = 0;

@@ -80,9 +80,11 @@ private:
     json queue_json(std::string const& name) const
     {
         auto const& queue = m_broker.queues.at(name);
-        json item{{"name", name},    {"vhost", "/"},         {"type", queue.type},
-                  {"durable", true}, {"auto_delete", false}, {"arguments", queue.arguments},
-                  {"node", k_node},  {"exclusive", false},   {"state", "running"}};
+        json item{{"name", name},         {"vhost", "/"},
+                  {"type", queue.type},   {"durable", true},
+                  {"auto_delete", false}, {"arguments", queue.arguments},
+                  {"node", k_node},       {"exclusive", name.contains(".lock.")},
+                  {"state", "running"}};
         if (queue.type == "quorum") {
             item.update({{"leader", k_node}, {"members", json::array({k_node})}, {"online", json::array({k_node})}});
         }

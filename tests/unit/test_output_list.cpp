@@ -58,6 +58,8 @@ TEST_CASE("names stay text in CSV and in bare values", "[output]")
     CHECK(csv_of(" @sum") == "' @sum\n");
     CHECK(csv_of("-1") == "'-1\n");
     CHECK(csv_of("'a") == "''a\n");
+    CHECK(csv_of("a\x1b[2J\tb") == "\"" + output::escaped("a\x1b[2J") + "\tb\"\n");
+    CHECK(!csv_of("a\x1b[2J").contains('\x1b'));
     CHECK(csv_of("a;=1") == "\"a;=1\"\n");
     CHECK(csv_of("say \"a,\nb\"") == "\"say \"\"a,\nb\"\"\"\n");
     CHECK(csv_of("") == "\"\"\n");

@@ -300,14 +300,15 @@ TEST_CASE("sweep: --save removes only what is in the file", "[sweep]")
     sweep({.command = "queue purge q --save FILE --yes", .prepare = at_limit("policy"), .is_true = is_emptied});
 }
 
-TEST_CASE("sweep: what a queue drops when it is given back is in a safety copy", "[sweep]")
+TEST_CASE("sweep: what a queue drops when it is given back is put back, or in a safety copy", "[sweep]")
 {
     auto const has_all = [](MemoryBroker const& broker, std::string const& said) {
-        return broker.queues.at("q").ready.size() == 4 || said.contains("rmqha queue load");
+        return broker.queues.at("q").ready.size() == 4 || said.contains("rmqha queue load") ||
+               (broker.queues.at("q").ready.size() > 4 && said.contains("twice"));
     };
-    sweep({.command = "queue inspect q", .prepare = at_limit("argument"), .exits = 3, .is_true = has_all});
+    sweep({.command = "queue inspect q", .prepare = at_limit("argument"), .is_true = has_all});
     sweep({.command = "queue inspect q", .prepare = at_limit("policy", "4.3.6"), .is_true = has_all});
-    sweep({.command = "consume q --peek", .prepare = at_limit("policy"), .exits = 3, .is_true = has_all});
+    sweep({.command = "consume q --peek", .prepare = at_limit("policy"), .is_true = has_all});
     sweep({.command = "queue retry q", .prepare = at_limit("argument"), .exits = 3});
     sweep({.command = "queue move q full", .prepare = at_limit("policy"), .exits = 3});
     sweep({.command = "queue move q target", .prepare = at_limit("argument"), .is_true = is_emptied});

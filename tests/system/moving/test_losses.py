@@ -30,13 +30,13 @@ def safety_copies(scene):
 
 @pytest.mark.parametrize("command", ["queue inspect q", "queue retry q", "queue move q full", "consume q --peek -c 1",
                                      "queue move q full --where body=other", "queue copy q full --where body=other"])
-def test_a_message_that_its_queue_drops_can_be_put_back(scene, command):
+def test_a_message_that_its_queue_drops_is_put_back(scene, command):
     scene.queue("q", LIMITED, messages=1)
     scene.queue("full", {"x-max-length": 0, "x-overflow": "reject-publish"})
     scene.wear("q", 10)
     said = scene.rmqha(command, (0, 3), scene.user("app") if "full" in command else "admin")
-    if not scene.client.ready("q"):
-        assert said.code == 3 and "stayed" not in said
+    if not scene.client.ready("q"):  # a user without the management API cannot know that it was dropped
+        assert "full" in command and said.code == 3 and "stayed" not in said
         assert [file.stat().st_mode & 0o777 for file in safety_copies(scene)] == [0o600]
         scene.paste(re.search("`(rmqha queue load .*?)`", said.err)[1])
     else:
@@ -78,6 +78,8 @@ def test_without_room_for_a_safety_copy_the_queue_is_not_read(scene):
     (scene.folder / "rmqha/safety-copies").touch()
     assert "no safety copy" in scene.rmqha("queue inspect q", 69)
     assert not scene.client.channel.basic_get("q")[0].redelivered
+    scene.client.renew_channel()
+    scene.holds({"q": 1})
     scene.rmqha("queue inspect q --accept unsaved-messages")
 
 
@@ -106,7 +108,7 @@ def test_a_stream_with_compressed_batches_is_not_deleted_as_saved(scene):
         scene.rmqha(delete, 69)
     else:
         assert "lacks 500 of its 500 messages" in scene.rmqha(delete, 1).flat
-        assert "lacks 500 messages" in scene.rmqha(f"queue dump events -o {scene.folder}/dump", 3).flat
+        assert "not dumped: 500 messages" in scene.rmqha(f"queue dump events -o {scene.folder}/dump", 3).flat
     assert "events" in scene.vhost.queue_types()
 
 
@@ -125,7 +127,7 @@ def test_stored_offsets_are_not_missing_messages(scene):
     client.stop()
     scene.client.channel.basic_publish("", "events", "text")
     wait_until("both are counted", lambda: scene.client.ready("events") == 6)
-    assert "lacks 1 message " in scene.rmqha(f"queue dump events -o {scene.folder}/part", 3).flat
+    assert "not dumped: 1 message " in scene.rmqha(f"queue dump events -o {scene.folder}/part", 3).flat
 
 
 def test_max_age_asks_only_about_messages_that_may_be_so_old(scene):
@@ -145,7 +147,7 @@ def test_a_dump_counts_the_messages_that_wait_for_a_delayed_retry(scene):
     said = scene.rmqha(f"queue dump q -o {scene.folder}/dump --accept delayed-retry", 3)
     assert "lacks 1 message waiting for a delayed retry" in said.flat
     scene.queue("other", QUORUM)
-    assert re.search(r"still has \d messages? waiting for a delayed retry", scene.rmqha("queue move q other", 3).flat)
+    assert re.search(r"not moved: \d messages? waiting for a delayed retry", scene.rmqha("queue move q other", 3).flat)
     scene.rmqha("queue move q other --accept unreadable-messages")
     scene.rmqha(f"queue delete q --yes --save {scene.folder}/file", 1)
     assert "q" in scene.vhost.queue_types()

@@ -100,7 +100,7 @@ def test_ten_kills_at_random_moments_lose_nothing(vhost, seed):
     vhost.rmqha(IN_PLACE, "--all", "--accept", "default-exchange")
     publisher.stop()
     assert vhost.queue_types() == dict.fromkeys(names, "quorum")
-    assert not [line for line in vhost.definitions() if "rmqha.move" in line or "rmqha-spare" in line]
+    assert not [line for line in vhost.definitions() if ".lock." in line or ".rmqha" in line or "rmqha-spare" in line]
     arrived = {name: collections.Counter(numbers_in(vhost, name)) for name in names}
     assert {name: publisher.confirmed[name] - arrived[name].keys() for name in names} == dict.fromkeys(names, set())
     repeating = [name for name in names if any(arrived[name][number] > 1 for number in range(BACKLOG))]
@@ -135,11 +135,19 @@ def test_what_an_earlier_release_left_interrupted_is_finished_or_undone(vhost, p
     assert set(numbers_in(vhost, *names)) == set(range(BACKLOG))
 
 
-@pytest.mark.parametrize("limit, value", [("max-connections", 6), ("max-queues", 13)])
+@pytest.mark.parametrize("limit, value", [("max-connections", 6), ("max-queues", 14)])
 def test_a_limit_of_the_vhost_only_slows_it_down(vhost, limit, value):
     names = fill(vhost, 12)
     vhost.cluster.api("PUT", f"vhost-limits/{vhost.path}/{limit}", {"value": value})
     vhost.rmqha(IN_PLACE, "--all")
+    assert_intact(vhost, names)
+
+
+def test_room_for_one_more_queue_is_enough_without_the_lock(vhost):
+    names = fill(vhost, 12)
+    vhost.cluster.api("PUT", f"vhost-limits/{vhost.path}/max-queues", {"value": 13})
+    assert "--accept no-lock" in vhost.rmqha(IN_PLACE, "--all", exits=1).flat
+    vhost.rmqha(IN_PLACE, "--all", "--accept", "no-lock")
     assert_intact(vhost, names)
 
 

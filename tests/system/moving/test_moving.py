@@ -31,6 +31,17 @@ class TestMain:
         assert ", verified" in scene.rmqha("queue move from to --verify")
         assert scene.first("to") == scene.first("twin")
         scene.holds({"from": 0, "cc": 0})
+
+    def test_a_consumer_can_publish_a_moved_message_again(self, scene):
+        scene.queue("from", bind=("amq.topic", "order.*"))
+        scene.queue("to", QUORUM)
+        scene.client.publish("amq.topic", "order.new", b"1", {})
+        scene.rmqha("queue move from to")
+        method, _, body = scene.client.channel.basic_get("to", auto_ack=True)
+        scene.client.publish(method.exchange, method.routing_key, body, {})
+        scene.holds({"from": 0, "to": 1})
+        assert "rmqha.move" not in scene.rmqha("setup export").out
+        scene.rmqha("queue delete to --yes")
         assert scene.relays() == []
 
     def test_a_target_that_would_drop_messages_is_refused(self, scene):
@@ -159,9 +170,9 @@ class TestSaving:
         scene.rmqha("queue inspect low", 1 * counts)
         scene.queue("worn", dict(QUORUM, **{"x-delivery-limit": 10}), messages=1)
         scene.wear("worn", 10)
-        said = scene.rmqha("queue inspect worn", 3 * counts)
-        assert ("counts as a failed delivery" in said, "reached the delivery limit" in said) == (counts, counts)
-        scene.holds({"low": 2, "worn": 0 if counts else 1})
+        said = scene.rmqha("queue inspect worn")
+        assert ("counts as a failed delivery" in said, "has published it again" in said) == (counts, counts)
+        scene.holds({"low": 2, "worn": 1})
 
     def test_retry_leaves_what_has_no_queue_to_go_to(self, scene):
         scene.queue("dead", bind=("amq.fanout", ""))
@@ -308,7 +319,9 @@ class TestMoving:
         for context in (scene.user("app"), scene.user("watcher", "management")):
             for key in ("order.new", "other"):
                 scene.client.publish("amq.topic", key, b"x", {"app-id": "a"})
-            said = scene.rmqha("queue move from to --verify", context=context)
+            assert "--accept exchange" in scene.rmqha("queue move from to", 3, context).flat
+            scene.holds({"from": 2, "to": 0})
+            said = scene.rmqha("queue move from to --verify --accept exchange", context=context)
             assert "rewritten to the name of the target queue: 1 message" in said
             assert ", verified" in said
             scene.holds({"from": 0, "to": 2, "other": 0})
@@ -364,6 +377,7 @@ class TestMoving:
             scene.holds({"billing": 0, "audit": 1, "dead": 0})
             if header == "CC":
                 assert scene.first("audit")[0] == "bill"
+        scene.rmqha("queue delete audit --yes --accept route")
         assert scene.relays() == []
 
     def test_dead_letters_do_not_push_messages_out_of_a_full_origin(self, scene):
@@ -393,16 +407,16 @@ class TestMoving:
         scene.queue("from", messages=2)
         scene.queue("copies")
         scene.wear("worn", 10)
-        scene.rmqha("queue move from worn --verify")
-        scene.holds({"worn": 3})
         counts = scene.counts_returns
-        assert ("reached the delivery limit" in scene.rmqha("queue copy worn copies", 3 * counts)) == counts
-        scene.holds({"copies": 3})
+        scene.rmqha("queue move from worn --verify", 3 * counts)
+        scene.holds({"worn": 3})
+        assert ("has published it again" in scene.rmqha("queue copy worn copies")) == counts
+        scene.holds({"copies": 3, "worn": 3})
 
     def test_verifying_does_not_use_up_a_delivery_limit_that_the_user_cannot_see(self, scene):
         scene.queue("from", messages=5)
         scene.queue("to", dict(QUORUM, **{"x-delivery-limit": 0}))
-        said = scene.rmqha("queue move from to --verify", context=scene.user("app"))
+        said = scene.rmqha("queue move from to --verify", 3 * scene.counts_returns, scene.user("app"))
         assert ("is not verified" in said) == (scene.counts_returns)
         scene.holds({"from": 0, "to": 5})
 
@@ -443,14 +457,15 @@ class TestMoving:
         assert json.loads(moved.out)["moved"] == 20
 
     def test_a_second_run_removes_what_a_killed_one_left(self, scene):
-        scene.queue("from", messages=1)
+        scene.queue("from", bind=("amq.direct", "key"))
         scene.queue("to")
-        moving = scene.start("queue move from to --follow")
+        scene.client.publish("amq.direct", "key", b"1", {})
+        moving = scene.start("queue move from to --follow --accept temporary-exchange")
         scene.holds({"to": 1, "from": 0})
         moving.kill()
         moving.wait()
-        assert scene.relays() != []
-        scene.rmqha("queue move from to")
+        assert [line for line in scene.relays() if " exchanges " in line]
+        scene.rmqha("queue move from to --accept temporary-exchange")
         assert scene.relays() == []
 
     def test_a_source_that_is_deleted_is_called_so(self, scene):

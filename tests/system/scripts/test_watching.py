@@ -2,6 +2,9 @@
 import json
 import re
 
+import pika
+import pytest
+
 from system.scripts.queues import fill, numbers_in
 
 
@@ -9,7 +12,8 @@ def test_several_exchanges_are_watched_and_replayed_elsewhere(vhost):
     fill(vhost, "live", 0)
     fill(vhost, "scratch", 0)
     vhost.client.channel.queue_bind("live", "amq.topic", "#")
-    tap = vhost.rmqha.start("consume --exchanges amq.topic,amq.fanout --where header.tenant=acme --count 2 --format ndjson")
+    tap = vhost.rmqha.start("consume --exchanges amq.topic,amq.fanout --where header.tenant=acme --count 2 --format ndjson",
+                            "--accept", "unroutable-messages")
     assert tap.prints("atching")
     for number, exchange, tenant in ((0, "amq.topic", "other"), (1, "amq.topic", "acme"), (2, "amq.fanout", "acme")):
         vhost.client.publish(exchange, "key", b"%d" % number, {"headers": {"tenant": tenant}})
@@ -21,6 +25,21 @@ def test_several_exchanges_are_watched_and_replayed_elsewhere(vhost):
     assert "--override" in vhost.rmqha("publish --ndjson -e '' -r scratch", stdin=seen, exits=64).err
     vhost.rmqha("publish --ndjson --override=false -e '' -r scratch", stdin=seen.splitlines()[0])
     assert (numbers_in(vhost, "scratch"), numbers_in(vhost, "live")) == ([], [1])
+
+
+@pytest.mark.parametrize("keys", ["", "--binding-key *.new"])
+def test_a_watched_exchange_still_returns_what_it_cannot_route(vhost, keys):
+    fill(vhost, "mail", 0)
+    vhost.client.channel.queue_bind("mail", "amq.topic", "user.*")
+    tap = vhost.rmqha.start(f"consume --exchange amq.topic {keys} --count 1")
+    assert tap.prints("atching")
+    with pytest.raises(pika.exceptions.UnroutableError):
+        vhost.client.channel.basic_publish("amq.topic", "order.new", "unroutable", mandatory=True)
+    if keys:
+        vhost.client.channel.basic_publish("amq.topic", "user.gone", "other")
+    vhost.client.channel.basic_publish("amq.topic", "user.new", "wanted")
+    assert tap.finish().out == "wanted\n"
+    assert "--accept unroutable-messages" in vhost.rmqha("consume --exchange amq.topic --binding-key order.new --yes", exits=1).flat
 
 
 def test_a_graph_has_all_routes_and_marks_dead_ends(cluster, vhost):
