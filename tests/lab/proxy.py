@@ -29,6 +29,10 @@ class Proxy:
         """A number that is the same for both directions."""
         return [end.fileno() for end in self.sockets[1:]].index(stream.fileno()) // 2
 
+    def cut(self):
+        """Closes the connections that are open now."""
+        self._hang_up(*self.sockets[1:])
+
     def stop(self):
         self._hang_up(*self.sockets)
 

@@ -262,6 +262,14 @@ def awkward(b):
     b.flow(name, name, name)
 
 
+def impatient(b):
+    """Its consumers have four seconds for a message."""
+    b.exchange("reports", "fanout")
+    b.queue("reports", arguments={"x-queue-type": "quorum", "x-consumer-timeout": 4000})
+    b.bind("reports", "reports")
+    b.flow("reports", "monthly", "reports", backlog=16)
+
+
 def random_topology(random, cluster, needed=()):
     """`needed`: functions of this file whose queues it must have."""
     b = Builder(random, cluster)

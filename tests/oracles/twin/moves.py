@@ -7,6 +7,7 @@ from dataclasses import replace
 from lab import links
 from lab.wait import wait_until
 from oracles.twin.comparison import Difference
+from oracles.twin.disturbances import Close, Timeout
 from oracles.twin.user import INCOMPLETE, KILLED, REFUSED
 
 
@@ -64,13 +65,17 @@ def transfer(trial, verb, queue=None):
     trial.kind, trial.ordinary, trial.touched = verb, not queue.unusual, [queue]
     target, target_words = _target_queue(trial, queue)
     words = trial.here("queue", verb, queue.name, *target_words)
-    partly, kill = trial.chance(0.2), trial.chance(0.2)
+    partly, kill = (trial.chance(0.2) and not trial.disturbance for _ in range(2))
+    words += trial.disturbance.options if trial.disturbance and not queue.on_demand else ()
     words += ["-c", "3"] * partly + (["--rate", "1"] if queue.on_demand else ["--rate", "10"] * kill)
     words += ["--verify"] * (queue.role != "delay" and trial.chance(0.3))
     trial.expectation.copy = target if verb == "copy" else None
     trial.fill()
     with trial.in_use([queue], worker=0.25, most=25):  # both go on until the source is idle
         result = trial.user.change(words, kill_after=(0, trial.random.uniform(0.2, 0.8)) if kill else None)
+        is_plain = trial.ordinary and queue.role == "work" and not queue.settings and "--verify" not in words
+        if verb == "copy" and is_plain and isinstance(trial.disturbance, (Close, Timeout)) and result.status == INCOMPLETE:
+            trial.found.append(Difference("not copied", "it did not go on after the disturbance"))
         result = _finish(trial, words, result)
         # A worker that leaves in the middle gives its messages to this run, in place of any others.
         undisturbed = trial.has_worker() or not trial.worker
@@ -87,6 +92,14 @@ def move(trial):
 
 def copy(trial):
     transfer(trial, "copy")
+
+
+def move_reports(trial):
+    transfer(trial, "move", trial.topology.queue("reports"))
+
+
+def copy_reports(trial):
+    transfer(trial, "copy", trial.topology.queue("reports"))
 
 
 def inspect(trial):
@@ -163,6 +176,7 @@ def _migrate(trial, queues, words, target):
     """Whether the queues have been migrated."""
     verify = all(queue.role != "delay" for queue in queues) and trial.chance(0.25)
     kill_after = (trial.random.randrange(2 * len(queues)), trial.random.uniform(0, 1)) if trial.chance(0.3) else None
+    kill_after = None if trial.disturbance else kill_after
     result = trial.user.change(words + ["--verify"] * verify, "--plan", kill_after)
     if result.status == REFUSED:
         return False
@@ -190,7 +204,8 @@ def _migrate(trial, queues, words, target):
         elif queue.role == "session" and kind != "classic":
             trial.found.append(Difference("plugin", f'"{name}" belongs to the MQTT plugin, and was migrated unasked'))
     if not trial.user.has_killed:
-        trial.found += [Difference("left behind", line) for line in trial.definitions() if '"name": "rmqha' in line]
+        trial.found += [Difference("left behind", line) for line in trial.definitions()
+                        if '"name": "rmqha' in line and not (" exchanges {" in line and '"name": "rmqha.move.' in line)]
     for queue in [] if rollback else queues:
         if types.get(queue.name) != "quorum" and not (target is trial.source and len(queue.name) == 255):
             trial.found.append(Difference("not migrated", f'"{queue.name}" is {types.get(queue.name, "missing")} in {target}'))

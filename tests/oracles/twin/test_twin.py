@@ -4,7 +4,8 @@ Each seed builds a random topology twice, gives both twins the same traffic, and
 Afterwards both must deliver the same messages and accept the same declares, unless rmqha refused, or named that very
 difference; comparison.py says what each key allows. A message may be lost only by what the command is for, or after
 --accept: naming it is not enough. They are compared when the delays have run out, and the links have passed
-on their backlog. The moment of a kill, and what is in flight then, varies from run to run.
+on their backlog. Each seed also runs a command that moves messages, and disturbs it. The moment of a kill, and what is
+in flight then, varies from run to run.
 """
 import contextlib
 import functools
@@ -15,9 +16,10 @@ import pytest
 
 from lab.cluster import Cluster, series
 from lab.parallel import side_by_side
-from lab.random_topology import federation, rascal, symfony
+from lab.random_topology import federation, impatient, rascal, symfony
 from lab.witness import QUORUM, Vhost
 from oracles.twin import changes, moves, waiting
+from oracles.twin.disturbances import Close, Hold, Rival, Timeout
 from oracles.twin.trial import Trial
 
 UPGRADE = {moves.migrate_elsewhere: 10, moves.move: 3, moves.copy: 2, changes.restore: 4, waiting.migrate_past_delay: 2}
@@ -31,6 +33,11 @@ NEEDS = {waiting.cut_route: [rascal], waiting.restart_link: [federation], waitin
          waiting.migrate_past_delay: [rascal, symfony],
          **dict.fromkeys((changes.policy, changes.delete, moves.migrate_in_place), [federation, None, None])}
 SCENARIOS = {scenario.__name__: scenario for scenario in (*UPGRADE, *IN_PLACE, changes.nothing)}
+# The seeds take these in turn.
+DISTURBED = [(moves.copy_reports, Timeout), (moves.copy, Close), (moves.migrate_in_place, Rival), (moves.move, Hold),
+             (moves.move, Close), (moves.dump_and_load, Rival), (moves.migrate_in_place, Close), (moves.move_reports, Timeout),
+             (moves.copy, Hold), (moves.move, Rival), (moves.dump_and_load, Hold), (moves.migrate_elsewhere, Close),
+             (moves.dump_and_load, Close), (moves.migrate_elsewhere, Rival)]
 SEEDS_AT_ONCE = 6
 ORDINARY_CASES, MOST_REFUSED = 10, 2
 
@@ -55,6 +62,11 @@ def run_seed(options, seed):
     scenario = SCENARIOS[options.scenario] if options.scenario else chance.choices(list(weights), list(weights.values()))[0]
     needed = chance.choice(NEEDS.get(scenario, [None]))
     return Trial(options, seed, [needed] if needed else []).run(scenario)
+
+
+def run_disturbed_seed(options, seed):
+    scenario, disturbance = DISTURBED[(seed - 1) % len(DISTURBED)]
+    return Trial(options, seed, [impatient] * (disturbance is Timeout), disturbance).run(scenario)
 
 
 @pytest.fixture(scope="module")
@@ -89,11 +101,28 @@ def reports(options, pytestconfig):
     return dict(zip(pytestconfig.option.seeds, run_seeds(options, pytestconfig.option.seeds)))
 
 
-@pytest.mark.main
-def test_seed(reports, seed):
-    report = reports[seed]
+@pytest.fixture(scope="module")
+def disturbed_reports(options, pytestconfig):
+    seeds = [] if options.target else pytestconfig.option.seeds
+    # Before RabbitMQ 4.3, channels look for a consumer timeout once a minute.
+    options.source.ctl("rabbitmqctl", "eval", "rpc:multicall(application, set_env, [rabbit, channel_tick_interval, 500]).")
+    return dict(zip(seeds, side_by_side(run_disturbed_seed, [(options, seed) for seed in seeds], SEEDS_AT_ONCE)))
+
+
+def check(report):
     print(*report.log, f"{report.kind}; refused: {report.refusals}; {report.allowed} named differences", sep="\n")
     assert not report.findings, "\n".join(f"{one.aspect}: {one.text}" for one in report.findings[:20])
+
+
+@pytest.mark.main
+def test_seed(reports, seed):
+    check(reports[seed])
+
+
+def test_disturbed_seed(disturbed_reports, seed):
+    if not disturbed_reports:
+        pytest.skip("the commands are disturbed within one cluster")
+    check(disturbed_reports[seed])
 
 
 def test_few_ordinary_cases_are_refused(options):

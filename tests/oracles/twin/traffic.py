@@ -55,6 +55,7 @@ class Twin:
         self.aliases = {}  # queues that stand for one of the topology
         self.auto_delete = {queue.name for queue in topology.queues if queue.auto_delete}
         self.deliveries = defaultdict(list)  # by the number of the message
+        self.relayed = set()  # (place, exchange) of deliveries that rmqha has sent through an exchange of its own
         self.count = 0
 
     def logical(self, name):
@@ -63,7 +64,8 @@ class Twin:
         return self.aliases.get(name) or named.get(name, name)
 
     def places(self):
-        return [(vhost, name) for vhost in self.vhosts for name in vhost.queue_types() if not name.startswith(links.PREFIX)]
+        return [(vhost, name) for vhost in self.vhosts for name in vhost.queue_types()
+                if not name.startswith((links.PREFIX, "rmqha.move.lock."))]
 
     def record(self, place, method, properties, body):
         fields = {name: value for name, value in properties.fields().items() if not name.startswith(_BROKER_HEADERS)}
@@ -71,6 +73,8 @@ class Twin:
                    wire.text_of(wire.array_of(one["routing-keys"])[0]))
                   for one in map(wire.table_of, wire.array_of(fields.pop("header x-death", b"")))]
         self.count += 1
+        if method.exchange.startswith("rmqha.move."):
+            self.relayed.add((place, method.exchange))
         self.deliveries[number_of(body)].append(
             Delivery(self.logical(place[1]), place, method.routing_key, fields, deaths, body, self.count))
 

@@ -32,7 +32,7 @@ class Report:
 
 
 class Trial:
-    def __init__(self, options, seed, needed=()):
+    def __init__(self, options, seed, needed=(), disturbance=None):
         self.options, self.seed = options, seed
         self.random = random.Random(f"{options.mode} {seed}")
         self.topology = random_topology(self.random, options.source, needed)
@@ -45,12 +45,16 @@ class Trial:
         self.kind, self.ordinary = "none", False
         self.touched = self.topology.queues  # those worth probing
         self.worker = self.publisher = self.directory = None
+        self.disturbance = disturbance and disturbance(self)
 
     def log(self, text):
         self.lines.append(text)
 
     def chance(self, probability):
         return self.random.random() < probability
+
+    def next_disturbance(self):
+        return None if not self.disturbance or self.disturbance.has_struck else self.disturbance
 
     def vhost(self, role, cluster=None):
         names = names_for(self.options.source.version)
@@ -90,7 +94,7 @@ class Trial:
         flows = [flow for flow in self.topology.flows if not paused(flow)]
         held = [queue.name for queue in queues if queue.role == "work" and not queue.auto_delete]
         timer = threading.Timer(self.random.uniform(1, 8), self.dismiss_worker)
-        if held and self.chance(worker):
+        if held and self.chance(worker) and not self.disturbance:
             self.worker = Worker(self.traffic.twins, self.random.choice(held), cancelled=self.chance(0.7))
             self.log(f'a worker holds messages of "{self.worker.queue}"'
                      + ", and has cancelled" * self.worker.cancelled)
@@ -154,6 +158,13 @@ class Trial:
             self.found.append(Difference("no end", "messages keep coming"))
         return self._unexplained()
 
+    def _lost_exchanges(self):
+        """A consumer may publish a message again to the exchange that it came from."""
+        return [Difference("exchange", f'"{name}" delivered messages of "{exchange}", which is gone')
+                for (vhost, name), exchange in self.subject.relayed
+                if not vhost.cluster.api("GET", f"exchanges/{vhost.path}/{exchange}") and not name.endswith(".rmqha")
+                and name in vhost.queue_types()]
+
     def run(self, scenario):
         allowed = 0
         try:
@@ -169,7 +180,7 @@ class Trial:
             links.wait_for_links(self.source, self.topology)
             known = self.settle()
             probed = probe(self.traffic, self.touched, self.random)
-            self.found += self.settle(known) + probed
+            self.found += self.settle(known) + probed + self._lost_exchanges()
             allowed = sum(map(self.expectation.allows, [*differences(self.traffic, self.expectation), *self.found]))
         except NoEnd as error:
             self.found.append(Difference("no end", str(error)))
@@ -182,4 +193,6 @@ class Trial:
                 vhost.delete()
         findings = [one for one in self.found if not self.expectation.allows(one)]
         kind = self.kind + ", killed" * self.user.has_killed
+        if self.disturbance:
+            kind += f", {type(self.disturbance).__name__}" + " missed" * (not self.disturbance.has_struck)
         return Report(self.seed, kind, self.ordinary, self.user.refusals, findings, allowed, self.lines)

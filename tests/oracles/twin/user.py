@@ -5,9 +5,9 @@ import shlex
 import subprocess
 from dataclasses import dataclass
 
-from lab.program import Process
 from lab.wait import poll
 from oracles.twin.comparison import Difference
+from oracles.twin.disturbances import start
 
 REFUSED, INCOMPLETE, ASKED, UNAVAILABLE, KILLED = 1, 3, 64, 69, -9
 TIMEOUT = 240  # seconds, for one command
@@ -52,11 +52,11 @@ class User:
         self.has_killed = False
         self.plan, self._named = "", set()
 
-    def run(self, words, kill_after=None):
+    def run(self, words, kill_after=None, disturbance=None):
         """`kill_after`: lines of output, and seconds from there."""
         trial = self.trial
         with_worker = trial.has_worker()
-        process = Process(trial.options.source.program.argv("", *words), stdin=subprocess.DEVNULL)
+        process = disturbance.run(words) if disturbance else start(trial, words)
         if kill_after:
             poll(lambda: (process.out + process.err).count("\n") >= kill_after[0] or process.poll() is not None, TIMEOUT)
         try:
@@ -65,6 +65,8 @@ class User:
             process.kill()
         result = Result(process.wait(), process.out, process.err, with_worker)
         trial.log(f"$ rmqha {shlex.join(words)}\n{_compact(result.out)}{result.err}[exit {result.status}]")
+        if disturbance:
+            disturbance.end(result)
         if result.status == UNAVAILABLE and "still receives messages" in result.err:
             result.status = INCOMPLETE  # in place: it wants the publishers to the default exchange stopped
         if result.status == KILLED and not kill_after:
@@ -87,7 +89,8 @@ class User:
         self._preview(words, preview)
         trial.require_unchanged(before, "the preview")
         yes = [] if waits_for_question else ["--yes"]
-        while (result := self.run([*words, *self.options, *yes], kill_after)).status in (REFUSED, ASKED):
+        while (result := self.run([*words, *self.options, *yes], kill_after,
+                                  trial.next_disturbance())).status in (REFUSED, ASKED):
             trial.require_unchanged(before, "a refusal")
             if result.status == ASKED:
                 if yes or "--yes" not in result.err:
