@@ -186,14 +186,14 @@ to the queue and to _amq.default_.
 The queue holds 10,000 messages or 256 MiB, and then drops the oldest, so publishers never wait for it. If that
 happens, or the connection is lost, rmqha says so, and exits with 3.
 
-Without *--binding-key*, it shows every message. For a direct exchange, it shows those that match a binding which
-existed at its start. If the exchange has both bindings and an alternate exchange, it shows only the messages that match a
-binding, and reads the bindings again every second.
+It shows the messages that match one of the exchange's bindings, and reads those again every second; for a direct
+exchange without an alternate exchange, only at its start. *--binding-key* narrows that down.
 
-A message that only the temporary queue matches counts as routed. It is not returned to a publisher that has set
-_mandatory_, and rmqha warns of this. Nor does it go to an alternate exchange. That can happen whenever another binding
-is removed, so it needs *--accept route* to watch an exchange that has one. The same goes for the unroutable dead
-letters that a queue with _dead-letter-strategy at-least-once_ would keep.
+A message that only the temporary queue matches would count as routed, and would not be returned to a publisher that has
+set _mandatory_. So it needs *--accept unroutable-messages* to see such messages too, to watch a key that no binding
+matches, or to watch an exchange that has no bindings or more than 1,000. Nor would the message go to an alternate exchange.
+That can happen whenever another binding is removed, so it needs *--accept route* to watch an exchange that has one. The same
+goes for the unroutable dead letters that a queue with _dead-letter-strategy at-least-once_ would keep.
 
 The default exchange cannot be watched. Nor can types such as _x-consistent-hash_, which would give the temporary queue
 a share of the messages instead of copies.

@@ -402,7 +402,7 @@ exchange is not checked, as direct replies count as dropped. *check* has a line 
 
 Only the log shows why the broker has refused a client or closed a channel. *status* and *rmqha queue why* read the last five
 minutes of each node's log if the context says how to reach the hosts: a local cluster, Docker, Kubernetes, or a setting of
-*NODE HOSTS* in *rmqha*(1), such as _runner.user_. They read at most 1 MiB of each, for at most 3s. A log that cannot be read
+*NODE HOSTS* in *rmqha*(1), such as _runner.user_. They read at most 1 MiB of each, for 3s or a third of a longer *--deadline*. A log that cannot be read
 is listed as not checked, and changes no exit code. *check* reads the logs only with *--logs* or the topic _logs_; a log that
 cannot be read is then UNKNOWN.
 
@@ -770,7 +770,8 @@ those along. *watch*, *bundle* and the commands outside *monitor* show all findi
 	Up to eight commands run at once, critical findings first. Their output is dropped. If a command fails or is
 	killed, *check* is at least UNKNOWN for ten minutes, and *serve* reports it in its log and metrics. Later runs
 	retry the command for up to a day, until it succeeds or the state of the problem changes. A command may therefore
-	get the same finding twice.
+	get the same finding twice. A check that starts while an earlier one is still running its commands runs none, and
+	leaves its news to the next.
 
 *--exec-timeout* _DURATION_
 	@help. *check* reserves this much of its deadline for the commands. *serve* does not query the cluster while

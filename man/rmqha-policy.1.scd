@@ -105,7 +105,8 @@ _KEY=VALUE_
 
 *--add* _KEY=VALUE_
 	@help. _PATTERN_, *--priority* and *--apply-to* change only if you give them. A policy that does not exist is created
-	if you give _PATTERN_. If somebody else changes the policy meanwhile, nothing is changed, and the exit code is 1.
+	if you give _PATTERN_. Runs at the same time take turns, by a lock on the broker, if the user may declare the queue
+	_rmqha.policy.lock.\*_. If somebody else changes the policy meanwhile, nothing is changed, and the exit code is 1.
 
 *--drop* _KEY_
 	@help. A key that the policy does not have is no error. *--drop* _a_ _b_ is refused, because _b_ would become the

@@ -436,7 +436,7 @@ rmqha itself is killed, run the same command again. After such a failure, up to 
 queues.
 
 *move* takes as many messages as the source holds at the start. If more have arrived by the end, it says so and exits
-with 3; *--idle-timeout* and *--follow* keep it going.
+with 3; *--idle-timeout* and *--follow* keep it going. See also *ACCOUNT* and *TWO RUNS AT ONCE*.
 
 *What changes for consumers.* Messages keep their order and body, and their properties and headers byte for byte.
 Only the following changes:
@@ -462,16 +462,16 @@ first of these ways that applies:
   and to no other queue. This needs the management API, and read and write permission on the exchange.
 . A Celery task, or a message whose key is the target's name, is sent to the target by name. To publish it again, the
   consumer needs write permission on _amq.default_.
-. Any other message keeps its key, and shows a temporary exchange, named _rmqha.move._ followed by a number. *A
-  consumer that publishes it there again loses it.* rmqha warns before it moves the first such message, and with
-  *--dry-run*. For such consumers, use *--replace-key*.
+. Any other message keeps its key, and shows an exchange named _rmqha.move._ followed by a number.
 
-The temporary exchange is a fanout exchange that is bound to the target only. It is removed at the end, or by the next
-run if rmqha was killed, so do not run two moves between the same two queues at once. The user needs the configure,
-write and read permissions on _^rmqha\\.move\\._, and write permission on the target queue. Without them, messages go
-through the default exchange. The CC header is then removed, and if a routing key is (or may be) the name of another
-queue, it is replaced by the name of the target. rmqha warns about this before it starts, and counts the affected
-messages.
+That is a fanout exchange which is bound to the target only. It stays until the target is deleted, so that a consumer
+can publish a message there again; *rmqha setup* leaves it alone. With *--accept temporary-exchange* it is removed at
+the end, and such a message is then lost.
+
+The user needs the configure, write and read permissions on _^rmqha\\.move\\._, and write permission on the target queue.
+Without them, messages go through the default exchange, and cannot be published there again under their key: *move* and
+*retry* then need *--replace-key* or *--accept exchange*. The CC header is removed, and if a routing key is (or may be)
+the name of another queue, it is replaced by the name of the target.
 
 *What the target would do.* Before the first delivery, rmqha compares both queues, with their arguments and policies.
 *--dry-run* shows the result. If messages would be lost, or a setting is not known, it exits with 1 and names a key
@@ -664,8 +664,7 @@ They are read as by *inspect*. The file is readable by its owner only, and is ca
 complete.
 
 *A queue in use has no point in time.* Messages that consumers hold or take are not in the file, nor are those that
-arrive after the start. rmqha exits with 3 if clients held messages at the start, or it could not read all that
-were ready then. A stream is read up to the end that it had at the start.
+arrive after the start; see *ACCOUNT*. A stream is read up to the end that it had at the start.
 
 Some messages cannot be read: those that wait for a delayed retry or for a dead-letter queue, and compressed batches in
 a stream. rmqha compares what it has read with the broker's count, says how many the file lacks (in JSON:
@@ -857,7 +856,7 @@ routing key: in such a vhost *migrate* stops with HTTP status 500, before anythi
 to. *--in-place --plan* checks that. A user without the tag administrator cannot read its permissions, so rmqha sends
 invalid declarations, which change nothing, and which the broker logs as errors.
 
-*Messages.* For messages to keep their routing keys, the user needs permissions on the temporary exchange of *move*.
+*Messages.* For messages to keep their routing keys, the user needs permissions on the exchange of *move*, which stays as it does there.
 AMQP 1.0 clients in the vhost raise an objection, because their messages lose fields. RabbitMQ 4 refuses messages over
 16 MiB by default; the plan says if a queue of RabbitMQ 3 holds some, or may.
 
@@ -908,6 +907,48 @@ messages only that often.
 - Messages in queues that stay classic are counted, and the exit code is 3 for them too. Those of a transient queue,
   as OpenStack has by default, are moved once its clients have declared it in the target.
 
+# ACCOUNT
+
+*move*, *copy*, *retry*, *inspect*, *dump*, *load*, and *purge* with *--where* or *--save* account for each message that
+was there at the start, or has arrived since. JSON has the figures as _account_. The exit code is 0 only if all
+messages are of the first two kinds, and 3 otherwise.
+
+_handled_
+	Moved, copied, read, loaded or purged. A message that was delivered twice counts once.
+
+_left_
+	Left on purpose: not selected, beyond *--count*, or new. Only a *move* of all messages wants new ones too. A purge
+	also leaves those that consumers hold.
+
+_remaining_
+	Wanted, and still in the source.
+
+_undecided_
+	*--where* could not judge them: see *CONDITIONS*.
+
+_unreadable_
+	AMQP 0-9-1 does not deliver them: see *dump*.
+
+_held_
+	Other clients held them at the start, and may give them back. It is null if the queue has consumers, and that could not be
+	counted. For a quorum queue with idle consumers, the count takes six seconds.
+
+_unknown_
+	Neither seen nor still there: they have expired, or another client has taken them.
+
+_lost_
+	Dropped at a delivery limit (see *SAFETY COPIES*), or not found by *--verify*.
+
+# TWO RUNS AT ONCE
+
+*move*, *copy*, *retry*, *load* and *migrate* hold a lock on the broker. A second run, from any host, exits with 69 and
+names the host and process of the first. For *migrate* that is any other migration or *rmqha setup --replace* in the
+vhost; for the others, a run with the same source and target.
+
+The lock is an exclusive queue named _rmqha.move.lock.\*_, so it ends with its process, or with its connection after two missed
+heartbeats. It takes one connection, one place under _max-queues_, and the configure permission on that name. If the broker
+refuses it, *migrate --in-place* needs *--accept no-lock*, and the other commands go ahead.
+
 # DELIVERY LIMITS
 
 A quorum queue drops or dead-letters a message that is requeued once more than its delivery limit allows (20 by default
@@ -933,9 +974,10 @@ message that is at its delivery limit, rmqha saves it to a dump file that only y
 _~/.local/state/rmqha/safety-copies_. If the limit is not known, it saves every message. All commands that may requeue do
 this, including *move*, *retry*, *--save* and *rmqha consume*.
 
-If the queue has dropped messages, rmqha keeps the file, prints the *load* command that puts them back, and exits with
-3; JSON has the file as _safety\_copy_. Otherwise the file is removed. If rmqha is killed, the next run for that queue
-reports the file.
+If the queue drops messages, rmqha publishes them to it again, with a warning: they are then behind the others, and their
+delivery count starts again. It does not do so for *rmqha consume* without *--peek*, if the queue has dead-lettered them, or if
+the limit is not known. Then, or if publishing fails, it keeps the file, prints the *load* command that puts them back, and exits
+with 3; JSON has the file as _safety\_copy_. If rmqha is killed, the next run for that queue reports the file.
 
 If there is no room for the file, the queue is not read, and the exit code is 69. Set _XDG\_STATE\_HOME_ to another
 directory, or add *--accept unsaved-messages* to read without a copy.
@@ -965,7 +1007,8 @@ _age_
 	a duration such as 2h. Messages without such a time are not selected, and are counted in a warning.
 
 _body_, _size_, _exchange_, _routing-key_
-	The size is that of the body, such as 64KiB.
+	The size is that of the body, such as 64KiB. A condition on _body_ sees through gzip and zlib. A message with
+	another compression is not selected, and the exit code is 3.
 
 header._NAME_
 	A header. Without an operator: the message has this header.

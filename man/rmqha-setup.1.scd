@@ -188,6 +188,7 @@ _FILE_
 *--replace*
 	@help. A replaced queue loses its messages. Messages published while a queue or exchange is missing are lost too.
 	Bindings are restored, including those of clients and federation links, and so are auto-delete exchanges.
+	It holds the lock of a migration: see *TWO RUNS AT ONCE* in *rmqha-queue*(1).
 
 *--accept* _KEY_
 	@help.
@@ -437,8 +438,6 @@ definitions, or classic if they have none. rmqha warns if another type may have 
 _"5"_ and _5.0_ become whole numbers where the key takes one. A new argument or tag that looks misspelt is refused,
 unless you add *--allow-unknown*. Files may be UTF-16, and may have no-break spaces between their values. A file whose
 name ends in neither .toml nor .json is recognised by its beginning.
-
-*Limits.* A file has at most 64 MiB and 1,000 levels of nesting, and a TOML key at most 32 parts.
 
 # EXIT STATUS
 

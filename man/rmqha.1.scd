@@ -375,7 +375,7 @@ forms of their table. *--columns* chooses the columns of all three.
 CSV: *--format csv*
 	A header with the names of the columns, and a line for each row. A value that is missing or not known is empty. Text
 	that begins with =, +, -, @, a tab or an apostrophe gets an apostrophe in front, so that a spreadsheet does not run
-	it as a formula.
+	it as a formula. Control characters other than tabs and line ends are escaped, as in a table.
 
 Bare values: *--no-headers*
 	With tabs between them, for _read_, _cut_ and _$(...)_. A value that is missing is "-", and one that is
@@ -565,6 +565,9 @@ _message-size_
 _name_
 	*site*: the queue's name is too long for its copies.
 
+_no-lock_
+	Migrate in place although a second run cannot be locked out.
+
 _plugin-queue_
 	The queue belongs to a plugin, such as the session of an MQTT client.
 
@@ -610,6 +613,9 @@ _stream_
 _temporary_
 	Temporary queues do not follow to the new place.
 
+_temporary-exchange_
+	Remove the exchange that moved messages show. A consumer that publishes one there again loses it.
+
 _transient_
 	Transient queues keep their messages behind, or get no copies at a standby.
 
@@ -632,7 +638,8 @@ _unreadable-messages_
 	Some messages cannot be read, and are left out of the dump.
 
 _unroutable-messages_
-	What is published to a classic queue while its node is down would be dropped unnoticed.
+	What is published to a classic queue while its node is down would be dropped unnoticed. *consume --exchange*:
+	mandatory messages that reach no queue would not be returned.
 
 _unsaved-messages_
 	Read the queue although no safety copy can be written.
@@ -1127,6 +1134,37 @@ many rounds as *--connection-attempts* allows; *monitor serve* keeps running, an
 Like passwords, tokens never appear in the output, in the arguments of a process, or in rmqha's files. Before RabbitMQ
 4.1, a token of about 4 KB or more needs a larger _initial\_frame\_max_ on the broker.
 
+# LIMITS
+
+Input beyond these limits is refused with a message that names it.
+
+[[ *What*
+:[ *At most*
+|  A message; a line or record of *publish*
+:  512 MiB, as for RabbitMQ
+|  A line of *publish --ndjson*
+:  700 MiB
+|  Nesting of message headers
+:  64 levels
+|  A compressed body that *--where* looks into
+:  64 MiB unpacked
+|  A block of a dump file
+:  520 MiB unpacked
+|  A configuration, set-up, policy or cluster file
+:  64 MiB
+|  Nesting in JSON
+:  1,000 levels
+|  Nesting in TOML
+:  256 levels; 32 parts in a key
+|  An answer of the management API
+:  128 MiB; a million objects in a list
+|  A snapshot in a recording
+:  128 MiB
+|  The output of a command that rmqha runs
+:  64 MiB
+
+Dump files, recordings, logs and bundles can have any size: they are read a part at a time.
+
 # ENVIRONMENT
 
 *RMQHA\_PASSWORD*
@@ -1186,7 +1224,8 @@ _~/.local/state/rmqha/_
 	Unknown host name, such as a misspelt *--node*.
 
 *69*
-	No node could be reached, the cluster is in no state for the operation, or the output could not be written.
+	No node could be reached, the cluster is in no state for the operation, another run holds a lock, memory has run
+	out, or the output could not be written.
 
 *70*
 	A bug in rmqha.
