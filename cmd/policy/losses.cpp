@@ -62,7 +62,7 @@ PolicyConsequences consequences_of(Context& context, session::Management& api,
             accept_unknown_keys(accepted, policy::applied({}, changes));
         }
     }
-    auto const is_stated = [&](topology::Difference const& one) { return topology::is_stated_by(changes, one); };
+    auto const is_stated = topology::stated_by(changes);
     found.obstacles = topology::unaccepted(topology::objections_among(found.differences, is_stated),
                                            topology::Impact::unknown, accepted);
     found.losses = topology::count_losses(context, api, limits);

@@ -120,7 +120,7 @@ TEST_CASE("a policy that outranks another takes its dead-letter exchange away", 
 TEST_CASE("a limit needs no consent if the changed policy itself sets it", "[topology]")
 {
     auto const keys_of = [](std::vector<management::Policy> const& there, policy::Change const& change) {
-        auto const is_stated = [&](topology::Difference const& one) { return topology::is_stated_by({change}, one); };
+        auto const is_stated = topology::stated_by({change});
         std::vector<std::string> keys;
         for (auto const& one :
              topology::objections_among(topology::effects_of(one_queue_with(there), {change}).differences, is_stated)) {

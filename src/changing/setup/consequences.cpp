@@ -305,8 +305,9 @@ Consequences consequences_of(Plan const& plan, std::vector<policy::Change> const
             replaced.emplace(vhost, name_of(object->id));
         }
     }
+    auto const is_stated = topology::stated_by(policies);
     all.objections = topology::objections_among(all.differences, [&](Difference const& one) {
-        return replaced.contains({one.vhost, one.object}) || topology::is_stated_by(policies, one);
+        return replaced.contains({one.vhost, one.object}) || is_stated(one);
     });
     return all;
 }

@@ -2,7 +2,6 @@
 
 #include "base/error.hpp"
 #include "base/json.hpp"
-#include "policy/pattern_start.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -49,25 +48,6 @@ std::string merged_value(std::string const& name, std::string const& value, std:
         return mirrors_of(value) > mirrors_of(operators) ? value : operators;
     }
     return operators;
-}
-
-/// Names the policies of a vhost whose patterns begin like this, besides the vhost itself, which names all.
-std::string with_start(std::string const& vhost, std::string_view start)
-{
-    return fmt::format("{}{}{}", vhost, '\0', start);
-}
-
-/// The places of the policies that may match the queue, in their order: with thousands of policies mostly a few.
-template <typename Find>
-std::vector<std::size_t> near_places(PolicyQueue const& queue, Find const& find)
-{
-    std::vector<std::size_t> places;
-    for (std::size_t length = 0; length <= queue.name.size(); ++length) {
-        auto const& found = find(with_start(queue.vhost, std::string_view(queue.name).substr(0, length)));
-        places.insert(places.end(), found.begin(), found.end());
-    }
-    std::ranges::sort(places);
-    return places;
 }
 
 struct Winner {
@@ -152,17 +132,31 @@ Evaluator::Evaluator(std::vector<Policy> policies, Rules rules)
         } catch (base::Error const&) { // the broker took it, so it has a meaning there
             m_patterns.emplace_back();
         }
-        auto const place = m_patterns.size() - 1;
-        m_places[{policy.vhost, policy.kind}].push_back(place);
-        m_places[{with_start(policy.vhost, start_of(policy.pattern)), policy.kind}].push_back(place);
+        m_groups[{policy.vhost, policy.kind}].places.push_back(m_patterns.size() - 1);
+    }
+    for (auto& [key, group] : m_groups) {
+        std::vector<std::string_view> patterns;
+        for (auto const place : group.places) {
+            patterns.push_back(m_policies[place].pattern);
+        }
+        group.index = PatternIndex(patterns);
     }
 }
 
-Evaluator::Places const& Evaluator::places_of(std::string const& vhost, PolicyKind kind) const
+Evaluator::Group const& Evaluator::group_of(std::string const& vhost, PolicyKind kind) const
 {
-    static Places const nowhere;
-    auto const found = m_places.find({vhost, kind});
-    return found == m_places.end() ? nowhere : found->second;
+    static Group const none;
+    auto const found = m_groups.find({vhost, kind});
+    return found == m_groups.end() ? none : found->second;
+}
+
+/// Of the policies that may match the queue, in their order.
+Evaluator::Places Evaluator::near_places(PolicyQueue const& queue, PolicyKind kind) const
+{
+    auto const& group = group_of(queue.vhost, kind);
+    auto places = group.index.near(queue.name);
+    std::ranges::transform(places, places.begin(), [&](std::size_t one) { return group.places[one]; });
+    return places;
 }
 
 Verdict Evaluator::judge(std::size_t index, PolicyQueue const& queue) const
@@ -191,11 +185,7 @@ std::vector<Verdict> Evaluator::judged(PolicyQueue const& queue, PolicyKind kind
 {
     std::vector<Verdict> all;
     std::optional<std::size_t> first;
-    auto const find = [&](std::string const& key) -> auto const&
-    {
-        return places_of(key, kind);
-    };
-    for (auto const place : last > Fate::refused ? places_of(queue.vhost, kind) : near_places(queue, find)) {
+    for (auto const place : last > Fate::refused ? group_of(queue.vhost, kind).places : near_places(queue, kind)) {
         auto verdict = judge(place, queue);
         if (verdict.fate > last) {
             continue;
@@ -221,11 +211,7 @@ std::vector<Verdict> Evaluator::verdicts(PolicyQueue const& queue, PolicyKind ki
 bool Evaluator::matches(PolicyQueue const& queue) const
 {
     return std::ranges::any_of(std::array{PolicyKind::policy, PolicyKind::operator_policy}, [&](PolicyKind kind) {
-        auto const find = [&](std::string const& key) -> auto const&
-        {
-            return places_of(key, kind);
-        };
-        return std::ranges::any_of(near_places(queue, find),
+        return std::ranges::any_of(near_places(queue, kind),
                                    [&](std::size_t place) { return judge(place, queue).fate <= Fate::refused; });
     });
 }
@@ -238,11 +224,7 @@ std::vector<Verdict> Evaluator::matching(PolicyQueue const& queue, PolicyKind ki
 std::vector<Policy const*> Evaluator::best(PolicyQueue const& queue, PolicyKind kind) const
 {
     std::vector<Policy const*> best;
-    auto const find = [&](std::string const& key) -> auto const&
-    {
-        return places_of(key, kind);
-    };
-    for (auto const place : near_places(queue, find)) {
+    for (auto const place : near_places(queue, kind)) {
         auto const& policy = m_policies[place];
         if (!best.empty() && policy.priority < best.front()->priority) {
             break;
@@ -257,11 +239,7 @@ std::vector<Policy const*> Evaluator::best(PolicyQueue const& queue, PolicyKind 
 void Evaluator::for_each_candidate(PolicyQueue const& queue, PolicyKind kind,
                                    std::function<bool(Policy const&)> const& take) const
 {
-    auto const find = [&](std::string const& key) -> auto const&
-    {
-        return places_of(key, kind);
-    };
-    for (auto const place : near_places(queue, find)) {
+    for (auto const place : near_places(queue, kind)) {
         if (judge(place, queue).fate == Fate::wins && !take(m_policies[place])) {
             return;
         }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "policy/pattern.hpp"
+#include "policy/pattern_index.hpp"
 #include "policy/rules.hpp"
 
 #include <functional>
@@ -88,13 +89,20 @@ public:
 private:
     using Places = std::vector<std::size_t>;
 
-    Places const& places_of(std::string const& vhost, PolicyKind kind) const;
+    /// The policies of one vhost and kind.
+    struct Group {
+        Places places; ///< in m_policies
+        PatternIndex index;
+    };
+
+    Group const& group_of(std::string const& vhost, PolicyKind kind) const;
+    Places near_places(PolicyQueue const& queue, PolicyKind kind) const;
     Verdict judge(std::size_t index, PolicyQueue const& queue) const;
     std::vector<Verdict> judged(PolicyQueue const& queue, PolicyKind kind, Fate last) const;
 
     std::vector<Policy> m_policies; ///< by falling priority, then by name
     std::vector<std::optional<Pattern>> m_patterns;
-    std::map<std::pair<std::string, PolicyKind>, Places> m_places; ///< in m_policies, by vhost and kind
+    std::map<std::pair<std::string, PolicyKind>, Group> m_groups;
     Rules m_rules;
 };
 

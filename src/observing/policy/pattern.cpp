@@ -1,7 +1,6 @@
 #include "policy/pattern.hpp"
 
 #include "base/error.hpp"
-#include "policy/pattern_start.hpp"
 
 #define PCRE2_CODE_UNIT_WIDTH 8
 #include <fmt/format.h>
@@ -32,17 +31,6 @@ PCRE2_SPTR bytes(std::string_view text)
     return reinterpret_cast<PCRE2_SPTR>(text.data());
 }
 
-bool is_word(char letter)
-{
-    return (letter >= '0' && letter <= '9') || (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-           letter == '_';
-}
-
-struct Compiled {
-    std::unique_ptr<pcre2_code, Freed<pcre2_code_free>> code;
-    std::string start; ///< see start_of()
-};
-
 std::string message_of(int code)
 {
     std::array<PCRE2_UCHAR, 256> text{};
@@ -51,27 +39,6 @@ std::string message_of(int code)
 }
 
 } // namespace
-
-std::string start_of(std::string_view pattern)
-{
-    std::string start;
-    if (!pattern.starts_with('^') || pattern.find('|') != std::string_view::npos) {
-        return start;
-    }
-    for (std::size_t at = 1; at < pattern.size(); ++at) {
-        bool const escaped = pattern[at] == '\\' && at + 1 < pattern.size() && !is_word(pattern[at + 1]);
-        if (escaped) {
-            ++at;
-        } else if (std::string_view("*?{").find(pattern[at]) != std::string_view::npos) {
-            start.resize(start.empty() ? 0 : start.size() - 1); // the letter before may be missing
-            return start;
-        } else if (!is_word(pattern[at]) && pattern[at] != '-' && pattern[at] != '/') {
-            return start;
-        }
-        start += pattern[at];
-    }
-    return start;
-}
 
 Pattern::Pattern(std::string const& text)
 {
@@ -99,25 +66,19 @@ Pattern::Pattern(std::string const& text)
         base::fail(base::ExitCode::data, "pattern \"{}\": {} at character {}", text, message_of(error),
                    place - added + 1);
     }
-    auto compiled = std::make_shared<Compiled>();
-    compiled->code.reset(code);
-    compiled->start = start_of(text);
-    m_code = std::move(compiled);
+    m_code = std::shared_ptr<pcre2_code>(code, Freed<pcre2_code_free>());
 }
 
 std::optional<bool> Pattern::search(std::string_view text) const
 {
-    auto const& [code, start] = *static_cast<Compiled const*>(m_code.get());
-    if (!text.starts_with(start)) { // thousands of policies are asked about thousands of queues
-        return false;
-    }
+    auto const* const code = static_cast<pcre2_code const*>(m_code.get());
     thread_local MatchData const data(pcre2_match_data_create(1, nullptr));
     thread_local MatchContext const context = [] {
         MatchContext made(pcre2_match_context_create(nullptr));
         pcre2_set_match_limit(made.get(), k_match_limit);
         return made;
     }();
-    auto const result = pcre2_match(code.get(), bytes(text), text.size(), 0, 0, data.get(), context.get());
+    auto const result = pcre2_match(code, bytes(text), text.size(), 0, 0, data.get(), context.get());
     return result >= 0 || result == PCRE2_ERROR_NOMATCH ? std::optional(result >= 0) : std::nullopt;
 }
 

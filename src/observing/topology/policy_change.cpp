@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <ranges>
 
 namespace rmqha::topology {
 
@@ -43,32 +44,53 @@ constexpr std::array<Threshold, 5> k_thresholds{{{"max-length", &QueueBehavior::
                                                  {"message-ttl", &QueueBehavior::message_ttl, false},
                                                  {"expires", &QueueBehavior::expires, false}}};
 
-/// The queues and exchanges whose names match the policy before or after the change.
-std::set<Object> matched_by(policy::Change const& change, Topology const& topology)
+/// Nothing if it cannot be read.
+std::optional<policy::Pattern> pattern_of(management::Policy const& policy)
 {
-    std::set<std::string> patterns{policy::subject(change).pattern};
-    if (change.kind == policy::ChangeKind::change) {
-        patterns.insert({change.before.pattern, change.after.pattern});
+    try {
+        return policy::Pattern(policy.pattern);
+    } catch (base::Error const&) {
+        return std::nullopt;
     }
-    std::set<Object> matched;
-    for (auto const& text : patterns) {
-        std::optional<policy::Pattern> pattern;
-        try {
-            pattern.emplace(text);
-        } catch (base::Error const&) { // it may match anything
+}
+
+policy::PatternIndex index_of(std::vector<management::Policy> const& policies)
+{
+    return policy::PatternIndex(policies |
+                                std::views::transform([](auto const& one) { return std::string_view(one.pattern); }) |
+                                std::ranges::to<std::vector>());
+}
+
+/// Which policies match the names of which queues and exchanges, before or after their changes.
+struct PolicyReach {
+    PolicyReach(Topology const& topology, std::vector<policy::Change> const& changes) : versions(topology.policies)
+    {
+        for (auto const& change : changes) {
+            versions.push_back(policy::subject(change));
         }
-        auto const add = [&](Kind kind, auto const& objects) {
-            for (auto const& one : objects) {
-                if (!pattern || pattern->matches(one.name)) {
-                    matched.insert({kind, one.name});
+        auto const patterns = versions | std::views::transform(pattern_of) | std::ranges::to<std::vector>();
+        auto const index = index_of(versions);
+        std::vector<std::size_t> unreadable; // they may match anything
+        std::ranges::copy_if(std::views::iota(0UZ, versions.size()), std::back_inserter(unreadable),
+                             [&](std::size_t place) { return !patterns[place]; });
+        auto const add = [&](Object const& object) {
+            auto places = index.near(object.name);
+            places.append_range(unreadable);
+            for (auto const place : places) {
+                if (auto const& pattern = patterns[place]; !pattern || pattern->matches(object.name)) {
+                    objects[policy::identity_of(versions[place])].insert(object);
+                    policies[object].insert(policy::identity_of(versions[place]));
                 }
             }
         };
-        add(Kind::queue, topology.queues);
-        add(Kind::exchange, topology.exchanges);
+        std::ranges::for_each(topology.queues, [&](Queue const& one) { add({Kind::queue, one.name}); });
+        std::ranges::for_each(topology.exchanges, [&](Exchange const& one) { add({Kind::exchange, one.name}); });
     }
-    return matched;
-}
+
+    std::vector<management::Policy> versions; ///< the identities point into them
+    std::map<policy::Identity, std::set<Object>> objects;
+    std::map<Object, std::set<policy::Identity>> policies;
+};
 
 Topology with_policies(Topology topology, std::vector<management::Policy> policies)
 {
@@ -93,10 +115,16 @@ public:
         for (auto& one : differences(m_before, m_after)) {
             add(std::move(one), "");
         }
-        auto policies = m_before.topology().policies;
+        for (auto const& one : m_before.topology().policies) {
+            m_now.emplace(policy::identity_of(one), one);
+        }
         for (auto const& change : m_changes) {
-            policies = policy::applied(std::move(policies), {change});
-            pass(change, policies);
+            auto const identity = policy::identity_of(policy::subject(change));
+            m_now.erase(identity);
+            if (change.kind != policy::ChangeKind::remove) {
+                m_now.emplace(identity, change.after);
+            }
+            pass(change);
         }
         for (auto& [name, limit] : m_limits) {
             m_effects.limits.push_back(std::move(limit.second));
@@ -113,14 +141,31 @@ private:
         }
     }
 
+    /// Those of the policies at this moment that may apply to the objects.
+    std::vector<management::Policy> now_at(std::set<Object> const& objects) const
+    {
+        std::set<policy::Identity> identities;
+        for (auto const& object : objects) {
+            identities.insert_range(m_reach.policies.at(object));
+        }
+        std::vector<management::Policy> policies;
+        for (auto const& identity : identities) {
+            if (auto const found = m_now.find(identity); found != m_now.end()) {
+                policies.push_back(found->second);
+            }
+        }
+        return policies;
+    }
+
     /// Looks at the state that `change` leads to. A whole comparison for each state would take too long with thousands
     /// of queues, so it is only made where the state can be more than a mix of the first and the last.
-    void pass(policy::Change const& change, std::vector<management::Policy> const& policies)
+    void pass(policy::Change const& change)
     {
         auto const& topology = m_before.topology();
-        Policies const state(topology.version, topology.vhost, policies);
+        auto const& objects = m_reach.objects[policy::identity_of(policy::subject(change))];
+        Policies const state(topology.version, topology.vhost, now_at(objects));
         std::set<Object> astray;
-        for (auto const& object : matched_by(change, topology)) {
+        for (auto const& object : objects) {
             m_checkpoint();
             if (object.kind == Kind::queue ? pass(*m_before.queue(object.name), state)
                                            : pass(*m_before.exchange(object.name), state)) {
@@ -130,7 +175,8 @@ private:
         if (&change == &m_changes.back() || (astray.empty() && !m_reroutes)) {
             return;
         }
-        for (auto& one : differences(m_before, Model(with_policies(topology, policies)))) {
+        Model const now(with_policies(topology, m_now | std::views::values | std::ranges::to<std::vector>()));
+        for (auto& one : differences(m_before, now)) {
             if (astray.contains(one.object) || one.key == "dead-letters" || one.key == "alternate-exchange") {
                 add(std::move(one), "while the policies are being applied, ");
             }
@@ -191,6 +237,8 @@ private:
     policy::Checkpoint const& m_checkpoint;
     Model const m_before;
     Model const m_after;
+    PolicyReach m_reach{m_before.topology(), m_changes};
+    std::map<policy::Identity, management::Policy> m_now;
     /// An alternate exchange changes: then dead letters may go astray though each object is as before or as in the end.
     bool const m_reroutes = std::ranges::any_of(m_changes, [](policy::Change const& one) {
         return one.before.definition.contains("alternate-exchange") ||
@@ -207,15 +255,21 @@ std::vector<Difference> missing_targets(Topology const& topology, policy::Change
 {
     std::vector<Difference> found;
     for (auto const* const key : {"dead-letter-exchange", "alternate-exchange"}) {
-        auto const affected = std::ranges::find_if(
-            differences, [&](Difference const& one) { return one.key == key && is_stated_by({change}, one); });
-        if (affected == differences.end()) {
+        auto const stated = change.after.definition.find(key);
+        if (change.kind == policy::ChangeKind::remove || stated == change.after.definition.end()) {
             continue;
         }
-        auto const value = base::parsed_json<nlohmann::json>(change.after.definition.at(key));
+        auto const value = base::parsed_json<nlohmann::json>(stated->second);
         auto const name = value.is_string() ? value.get<std::string>() : "";
-        if (!name.empty() && !name.starts_with("amq.") &&
-            !std::ranges::contains(topology.exchanges, name, &Exchange::name)) {
+        if (name.empty() || name.starts_with("amq.") ||
+            std::ranges::contains(topology.exchanges, name, &Exchange::name)) {
+            continue;
+        }
+        auto const affected =
+            std::ranges::find_if(differences, [&, is_stated = stated_by({change})](Difference const& one) {
+                return one.key == key && is_stated(one);
+            });
+        if (affected != differences.end()) {
             found.push_back(missing_exchange(affected->object, name, topology.vhost));
         }
     }
@@ -235,19 +289,18 @@ PolicyEffects effects_of(Topology const& topology, std::vector<policy::Change> c
     return effects;
 }
 
-bool is_stated_by(std::vector<policy::Change> const& changes, Difference const& difference)
+std::function<bool(Difference const&)> stated_by(std::vector<policy::Change> const& changes)
 {
-    return std::ranges::any_of(changes, [&](policy::Change const& one) {
-        if (one.kind == policy::ChangeKind::remove || one.after.vhost != difference.vhost ||
-            !one.after.definition.contains(difference.key)) {
-            return false;
-        }
-        try {
-            return policy::Pattern(one.after.pattern).matches(difference.object.name);
-        } catch (base::Error const&) { // it is not known what it matches
-            return false;
-        }
-    });
+    auto const policies = policy::applied({}, changes);
+    return [policies, index = index_of(policies),
+            patterns = policies | std::views::transform(pattern_of) |
+                       std::ranges::to<std::vector>()](Difference const& difference) {
+        return std::ranges::any_of(index.near(difference.object.name), [&](std::size_t place) {
+            auto const& pattern = patterns[place];
+            return policies[place].vhost == difference.vhost && policies[place].definition.contains(difference.key) &&
+                   pattern && pattern->matches(difference.object.name);
+        });
+    };
 }
 
 std::set<std::string> relinked_exchanges(Topology const& topology, std::vector<policy::Change> const& changes)

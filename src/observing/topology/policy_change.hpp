@@ -28,7 +28,7 @@ std::set<std::string> relinked_exchanges(Topology const& topology, std::vector<p
 std::vector<policy::Loss> limits_of(policy::Plan const& plan, std::vector<management::Policy> const& policies,
                                     std::string const& version);
 
-/// Whether one of the changes gives the difference's queue a policy with the difference's key. Pure.
-bool is_stated_by(std::vector<policy::Change> const& changes, Difference const& difference);
+/// Tests whether one of the changes gives a difference's queue a policy with the difference's key. Pure.
+std::function<bool(Difference const&)> stated_by(std::vector<policy::Change> const& changes);
 
 } // namespace rmqha::topology
