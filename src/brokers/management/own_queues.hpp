@@ -1,5 +1,7 @@
 #pragma once
 
+#include "management/site_objects.hpp"
+
 #include <string_view>
 
 namespace rmqha::management {
@@ -13,6 +15,17 @@ inline constexpr std::string_view k_relay_prefix = "rmqha.move.";
 inline bool is_relay(std::string_view exchange)
 {
     return exchange.starts_with(k_relay_prefix);
+}
+
+/// Ends the name of the queue that holds the messages of another while that is migrated in place.
+inline constexpr std::string_view k_spare_suffix = ".rmqha";
+/// Begins the name of the policy that keeps others off such a queue.
+inline constexpr std::string_view k_shield_prefix = "rmqha-spare-";
+
+/// Whether rmqha has set the policy for its own work, so that no file has it, and no pruning removes it.
+inline bool is_own_policy(std::string_view name)
+{
+    return is_site_object(name) || name.starts_with(k_shield_prefix);
 }
 
 /// Held while queues of the vhost are migrated or replaced. One permission covers it and the relays of a move.

@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "base/pattern.hpp"
+#include "management/own_queues.hpp"
 #include "migration/arguments.hpp"
 #include "migration/policies.hpp"
 
@@ -13,7 +14,8 @@ namespace rmqha::migration {
 
 namespace {
 
-constexpr std::string_view k_spare_suffix = ".rmqha";
+using management::k_spare_suffix;
+
 constexpr auto k_successor = "x-rmqha-arguments";
 constexpr auto k_classic = "x-rmqha-classic";
 
@@ -105,7 +107,7 @@ std::optional<std::string> original_of(topology::Queue const& queue)
 
 std::string shield_name(std::string const& queue)
 {
-    return "rmqha-spare-" + queue;
+    return std::string(management::k_shield_prefix) + queue;
 }
 
 Spare spare_for(topology::Model const& model, topology::Queue const& queue, SpareOptions const& options)

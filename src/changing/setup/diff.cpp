@@ -1,6 +1,6 @@
 #include "setup/diff.hpp"
 
-#include "management/site_objects.hpp"
+#include "management/own_queues.hpp"
 #include "setup/ownership.hpp"
 #include "setup/password.hpp"
 #include "setup/replication.hpp"
@@ -56,7 +56,7 @@ Desired completed(DiffSide side, std::set<std::string> const& vhosts, Desired co
     auto const* const file = std::get_if<Setup>(&side);
     auto state = file != nullptr ? expanded(*file, vhosts) : std::get<Desired>(std::move(side));
     set_aside_unmanaged(state, Listing::partial);
-    std::erase_if(state.policies.policies, [](auto const& one) { return management::is_site_object(one.name); });
+    std::erase_if(state.policies.policies, [](auto const& one) { return management::is_own_policy(one.name); });
     auto const is_new = [&cluster](Identity const& id) {
         auto const* const there = find_object(cluster.objects, id);
         return there == nullptr || text_of(*there, "type") != "classic";

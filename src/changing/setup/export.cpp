@@ -2,7 +2,7 @@
 
 #include "base/json.hpp"
 #include "base/secrets.hpp"
-#include "management/site_objects.hpp"
+#include "management/own_queues.hpp"
 #include "policy/export.hpp"
 #include "policy/toml_text.hpp"
 #include "release/features.hpp"
@@ -284,7 +284,7 @@ Exported to_toml(Desired const& actual)
             has_list(actual, form) ? fmt::format("\n{} = [{}{}]\n", form.list, lines.empty() ? "" : "\n", lines) : "";
     }
     auto policies = actual.policies.policies;
-    std::erase_if(policies, [](policy::Policy const& one) { return management::is_site_object(one.name); });
+    std::erase_if(policies, [](policy::Policy const& one) { return management::is_own_policy(one.name); });
     if (policies.empty()) {
         text += "\npolicies = []\n";
     }

@@ -20,6 +20,14 @@ bool has_internal_purpose(Object const& object)
     return arguments != object.fields.end() && arguments->second.contains("\"x-internal-purpose\":");
 }
 
+/// Of a migration that is under way, or was interrupted: it may have all messages of another queue.
+bool is_spare_queue(Object const& object)
+{
+    auto const arguments = object.fields.find("arguments");
+    return object.id.kind == Kind::queue && object.id.names.front().ends_with(management::k_spare_suffix) &&
+           arguments != object.fields.end() && arguments->second.contains("\"x-rmqha-arguments\":");
+}
+
 bool is_of_rmqha(Identity const& id)
 {
     return !id.names.empty() && (management::is_site_object(id.names.back()) ||
@@ -64,7 +72,7 @@ void set_aside_unmanaged(Desired& state, Listing listing)
                             is_own_parameter(object.id.names.front());
         if (object.id.kind == Kind::binding ? std::ranges::any_of(needs_of(object.id), is_theirs)
                                             : is_own || has_internal_purpose(object) || is_of_rmqha(object.id) ||
-                                                  owner_by_name(object.id) != Owner::nobody) {
+                                                  is_spare_queue(object) || owner_by_name(object.id) != Owner::nobody) {
             theirs.insert(object.id);
         }
     }

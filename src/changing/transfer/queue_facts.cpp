@@ -6,6 +6,7 @@
 #include "base/units.hpp"
 #include "management/clients.hpp"
 #include "management/fields.hpp"
+#include "management/own_queues.hpp"
 #include "output/console.hpp"
 #include "policy/in_force.hpp"
 #include "policy/requests.hpp"
@@ -189,6 +190,18 @@ std::optional<std::uint64_t> held_by_others(session::Session& session, QueueFact
     auto const count = topology::Counter(session, k_api_timeout)
                            .count(facts.vhost, facts.queue.name, {.wait = topology::CountOptions::Wait::for_exact});
     return count.total.exact ? std::optional(count.unacknowledged.lower_bound()) : std::nullopt;
+}
+
+void warn_of_spare(session::Session& session, QueueFacts const& facts)
+{
+    auto const spare = facts.queue.name + std::string(management::k_spare_suffix);
+    if (facts.behavior && management::has_name(optional_answer(session, management::queue_path(facts.vhost, spare) +
+                                                                            "?disable_stats=true"))) {
+        session.console.warn_incomplete(fmt::format(
+            R"(queue "{}" is being migrated, so messages may be in "{}"; if that was interrupted, finish it )"
+            "with `rmqha queue migrate --in-place`",
+            facts.queue.name, spare));
+    }
 }
 
 std::unique_ptr<topology::Model const> vhost_model(session::Session& session)

@@ -55,6 +55,8 @@ topology::QueueCount last_count(session::Session& session, QueueFacts const& fac
 /// Account::held, from last_count(). `may_wait`: for the next tick of a quorum queue whose consumers seem idle.
 std::optional<std::uint64_t> held_by_others(session::Session& session, QueueFacts const& facts,
                                             topology::QueueCount const& last, bool may_wait);
+/// While a queue is migrated in place, some of its messages are in its spare queue: says so, as an incomplete result.
+void warn_of_spare(session::Session& session, QueueFacts const& facts);
 /// Of the session's vhost; null when it is not known.
 std::unique_ptr<topology::Model const> vhost_model(session::Session& session);
 /// Empty without an answer.

@@ -72,6 +72,7 @@ void Scan::run(Visitor const& visitor, std::optional<StreamProgress> earlier)
         }
         auto const count = last_count(m_session, m_facts);
         warn_if_in_use(count);
+        warn_of_spare(m_session, m_facts);
         read_queue(visitor);
         count_withheld(count, started);
     }

@@ -138,7 +138,7 @@ Findings not_durable(Facts const& facts)
 Findings migration_unfinished(Facts const& facts)
 {
     constexpr auto* k_code = "AUDIT-MIGRATION-UNFINISHED";
-    constexpr std::string_view k_spare = ".rmqha"; // what migration::spare_name() adds
+    constexpr auto k_spare = management::k_spare_suffix;
     if (!facts.snapshot.queues) {
         return {queues_not_told(k_code, facts)};
     }

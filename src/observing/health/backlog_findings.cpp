@@ -133,7 +133,7 @@ std::vector<base::Advice> unconsumed_advice(flow::QueueKey const& queue, flow::B
         command.insert(command.end(), {"--vhost", queue.first});
         return base::Advice{std::move(text), std::move(command), {queue.second}};
     };
-    if (constexpr std::string_view k_spare = ".rmqha"; queue.second.ends_with(k_spare)) { // see migration::spare_name()
+    if (constexpr auto k_spare = management::k_spare_suffix; queue.second.ends_with(k_spare)) {
         return {{"it holds the messages of a queue that is being migrated; if that was interrupted, finish it",
                  {"queue", "migrate", "--in-place", "--vhost", queue.first},
                  {queue.second.substr(0, queue.second.size() - k_spare.size())}}};

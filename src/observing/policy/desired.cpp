@@ -2,7 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/spelling.hpp"
-#include "management/site_objects.hpp"
+#include "management/own_queues.hpp"
 
 #include <fmt/format.h>
 
@@ -154,7 +154,7 @@ std::vector<Policy> not_in_file(Desired const& desired, std::vector<Policy> cons
     std::vector<Policy> rest;
     std::ranges::copy_if(actual, std::back_inserter(rest), [&](Policy const& there) {
         return !wanted.contains(identity_of(there)) && std::ranges::binary_search(desired.vhosts, there.vhost) &&
-               !management::is_site_object(there.name);
+               !management::is_own_policy(there.name);
     });
     return rest;
 }
@@ -177,7 +177,7 @@ std::vector<Change> changes_to(Desired const& desired, std::vector<Policy> const
 {
     auto changes = changes_between(actual, desired.policies);
     std::erase_if(changes, [&](Change const& change) {
-        return management::is_site_object(subject(change).name) || // older files have them
+        return management::is_own_policy(subject(change).name) || // older files have them
                (change.kind == ChangeKind::remove &&
                 (!prune || !std::ranges::binary_search(desired.vhosts, change.before.vhost)));
     });

@@ -2,7 +2,7 @@
 
 #include "base/json.hpp"
 #include "config/document.hpp"
-#include "management/site_objects.hpp"
+#include "management/own_queues.hpp"
 #include "policy/toml_text.hpp"
 
 #include <fmt/format.h>
@@ -21,7 +21,7 @@ using nlohmann::ordered_json;
 /// The policies of a standby depend on the role of the site.
 void prepare(Exported& exported)
 {
-    std::erase_if(exported.policies, [](Policy const& one) { return management::is_site_object(one.name); });
+    std::erase_if(exported.policies, [](Policy const& one) { return management::is_own_policy(one.name); });
     std::ranges::sort(exported.vhosts);
     std::ranges::sort(exported.policies, [](Policy const& a, Policy const& b) {
         return std::tie(a.vhost, a.kind, a.name) < std::tie(b.vhost, b.kind, b.name);

@@ -61,6 +61,20 @@ def test_a_migration_keeps_out_a_tenants_migration_and_a_replacement(scene):
     assert set(scene.numbers("q")) == set(range(200))
 
 
+def test_an_unfinished_migration_is_neither_pruned_nor_dumped_as_whole(scene):
+    scene.queue("q", {"x-queue-type": "classic"}, messages=20000)
+    scene.rmqha(f"setup export {scene.folder}/setup.toml")
+    first = scene.start(IN_PLACE)
+    wait_until("the spare queue has messages", lambda: scene.client.ready("q.rmqha"))
+    first.kill()
+    wait_until("its connections are gone", lambda: not locks_in(scene))
+    assert "q.rmqha" not in scene.rmqha("setup export").out
+    scene.rmqha(f"setup apply {scene.folder}/setup.toml --prune --yes", (0, 1))
+    assert "is being migrated" in scene.rmqha(f"queue dump q -o {scene.folder}/file", 3).flat
+    scene.rmqha(IN_PLACE)
+    assert set(scene.numbers("q")) == set(range(20000))
+
+
 def test_a_migration_that_cannot_lock_needs_consent(scene):
     scene.queue("q", {"x-queue-type": "classic"})
     narrow = scene.user("narrow", "policymaker")
