@@ -918,7 +918,7 @@ _handled_
 
 _left_
 	Left on purpose: not selected, beyond *--count*, or new. Only a *move* of all messages wants new ones too. A purge
-	also leaves those that consumers hold.
+	without *--where* also leaves those that consumers hold.
 
 _remaining_
 	Wanted, and still in the source.
@@ -931,7 +931,7 @@ _unreadable_
 
 _held_
 	Other clients held them at the start, and may give them back. It is null if the queue has consumers, and that could not be
-	counted. For a quorum queue with idle consumers, the count takes six seconds.
+	counted. For a quorum queue with consumers, the count can take six seconds.
 
 _unknown_
 	Neither seen nor still there: they have expired, or another client has taken them.
@@ -1053,8 +1053,7 @@ Z:
 *3*
 	Some queues failed or are incomplete; each is reported. *rebalance*: the leaders are still not balanced.
 	*migrate*: some messages remain, or a queue or vhost was skipped. *why*: it is not known whether messages flow.
-	*move*, *copy*: some messages could not be delivered, or the source queue is not empty at the end.
-	*retry*, *load*: some messages could not be delivered. *dump*: some could not be read.
+	*move*, *copy*, *retry*, *inspect*, *dump*, *load*, *purge*: see *ACCOUNT*.
 
 *65*
 	*declare*: the queue exists with other arguments, or the arguments are invalid. *sync*: this broker does not
@@ -1062,7 +1061,7 @@ Z:
 	*dump*, *--save*: _FILE_.part is left from a run for other queues, or from another command.
 
 *69*
-	*rebalance*: refused, because a mirror is not synchronised or leaders are already
+	Another run holds the lock. *rebalance*: refused, because a mirror is not synchronised or leaders are already
 	moving. *migrate*: a queue could not be emptied. *delete*, *purge*: no answer came, and the result is not known.
 	*dump*, *--save*: the file could not be written, for example because its disk is full.
 

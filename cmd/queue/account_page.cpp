@@ -52,8 +52,8 @@ base::ExitCode explain_account(output::Console& console, topology::Account const
     if (account.held != 0U) {
         report(account.held ? fmt::format("{} of {} that other clients hold",
                                           base::counted(*account.held, "unacknowledged message"), words.source)
-                            : fmt::format("what the consumers of {} hold, which could not be counted", words.source),
-               "They may come back to the queue. Stop its consumers, then run the same command again.");
+                            : fmt::format("an unknown number of messages that the consumers of {} hold", words.source),
+               "They may come back to the queue. To include them, stop its consumers first.");
     }
     if (account.unknown > 0) {
         report(fmt::format("{} that {} had at the start", messages(account.unknown), words.source),

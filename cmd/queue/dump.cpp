@@ -63,7 +63,8 @@ void answer_dump(Context& context, DumpOptions const& options, transfer::Scan co
                             base::counted(saved.totals.messages, "message"), facts.queue.name, facts.vhost,
                             options.file, base::format_size(file_size), base::format_duration(report.elapsed));
     line += saved.earlier > 0 ? fmt::format(", {} by an earlier run", base::format_count(saved.earlier)) : "";
-    line += skipped > 0 ? fmt::format(", {} not selected", base::format_count(skipped)) : "";
+    auto const decided = skipped - report.account.undecided;
+    line += decided > 0 ? fmt::format(", {} not selected", base::format_count(decided)) : "";
     line += options.verify ? ", verified" : "";
     line += open_items(report.account);
     answer(context, output::escaped(line) + "\n",

@@ -180,8 +180,8 @@ std::string report_text(MoveReport const& report, output::Format format)
     auto text = fmt::format("{} {} {} in {}, {}/s", past_verb(report), messages(report.account.handled),
                             route_of(report), base::format_duration(report.elapsed),
                             base::format_count(static_cast<std::uint64_t>(static_cast<double>(tally.done) / seconds)));
-    if (tally.skipped > 0) {
-        text += fmt::format(", {} not selected", base::format_count(tally.skipped));
+    if (auto const skipped = tally.skipped - report.account.undecided; skipped > 0) {
+        text += fmt::format(", {} not selected", base::format_count(skipped));
     }
     if (tally.repeated > 0) {
         text += fmt::format(", up to {} possibly duplicated", base::format_count(tally.repeated));

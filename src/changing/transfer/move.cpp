@@ -94,7 +94,7 @@ void Move::Run::check_source()
     if (m_order.stands_alone && !m_order.preview && !m_source.is_stream()) {
         warn_of_spare(m_here, m_source);
         auto const count = last_count(m_here, m_source);
-        m_evidence.held = held_by_others(m_here, m_source, count, !m_order.follow);
+        m_evidence.held = held_by_others(m_here, m_source, count, !m_order.follow && !m_order.count);
         m_evidence.unreadable = count.withheld.lower_bound();
     }
 }

@@ -184,7 +184,7 @@ std::optional<std::uint64_t> held_by_others(session::Session& session, QueueFact
     if (facts.consumers == 0) { // to a quorum queue, any client that holds a message is a consumer
         return 0;
     }
-    if (!may_wait || !facts.behavior || facts.ready > 0) {
+    if (!may_wait || !facts.behavior) {
         return std::nullopt;
     }
     auto const count = topology::Counter(session, k_api_timeout)

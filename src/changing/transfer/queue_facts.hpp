@@ -52,7 +52,8 @@ std::uint64_t last_ready_bytes(session::Session& session, QueueFacts const& fact
 std::uint64_t segments_of(session::Session& session, QueueFacts const& facts, std::uint64_t messages);
 /// For the messages that no reader gets. Only a classic queue reports them as they are at this moment.
 topology::QueueCount last_count(session::Session& session, QueueFacts const& facts);
-/// Account::held, from last_count(). `may_wait`: for the next tick of a quorum queue whose consumers seem idle.
+/// Account::held, from last_count(). `may_wait`: for the next tick of a quorum queue whose consumers seem to hold
+/// nothing.
 std::optional<std::uint64_t> held_by_others(session::Session& session, QueueFacts const& facts,
                                             topology::QueueCount const& last, bool may_wait);
 /// While a queue is migrated in place, some of its messages are in its spare queue: says so, as an incomplete result.

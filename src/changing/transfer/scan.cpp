@@ -80,7 +80,6 @@ void Scan::run(Visitor const& visitor, std::optional<StreamProgress> earlier)
     settle();
 }
 
-/// What consumers hold is not part of a purge.
 void Scan::settle()
 {
     auto const& tally = m_report.tally;
@@ -96,7 +95,7 @@ void Scan::settle()
     evidence.unreadable = m_report.unreadable;
     evidence.leaves_unreadable = m_options.accepted.contains(k_unreadable_key);
     m_report.account = account_of(evidence);
-    if (m_options.removes) {
+    if (!m_options.wants_held()) {
         m_report.account.left += std::exchange(m_report.account.held, 0).value_or(0);
     }
 }
@@ -137,12 +136,12 @@ void Scan::count_withheld(topology::QueueCount const& before, base::TimePoint st
 
 void Scan::warn_if_in_use(topology::QueueCount const& count)
 {
-    m_evidence.held = held_by_others(m_session, m_facts, count, !m_options.removes);
+    m_evidence.held = held_by_others(m_session, m_facts, count, m_options.wants_held() && !m_options.count);
     auto const held = m_facts.consumers > 0 ? 0 : m_evidence.held.value_or(0);
     m_report.in_use = m_facts.consumers > 0 || held > 0;
     if (m_report.in_use) {
         m_session.console.warn(fmt::format(
-            "queue \"{}\" is in use, so there is no point in time to read: {}", m_options.queue,
+            "queue \"{}\" is in use, so it changes while it is read: {}", m_options.queue,
             held > 0 ? fmt::format("rmqha cannot see its {}", base::counted(held, "unacknowledged message"))
                      : fmt::format("it has {}, and rmqha sees only the messages that no consumer holds or takes",
                                    base::counted(m_facts.consumers, "consumer"))));

@@ -25,6 +25,8 @@ struct ScanOptions {
     std::string origin_header{};          ///< see origin_of()
     bool preview = false;                 ///< it will not run: send the broker nothing but questions
 
+    /// A purge of all messages is of the ready ones by definition.
+    bool wants_held() const { return gives_back(); }
     bool gives_back() const { return !removes || !selection.empty(); }
 };
 

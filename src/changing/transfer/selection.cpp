@@ -221,9 +221,10 @@ Match Selection::match(MessageView const& message) const
 
 std::string undecided_text(std::uint64_t messages)
 {
-    return fmt::format("not selected: {} on which the pattern of --where takes too long (simplify it, or leave out a "
-                       "leading .*), or with a compressed body that rmqha cannot unpack",
-                       base::counted(messages, "message"));
+    return fmt::format(
+        "--where cannot judge {}: the body has an unknown compression, or the pattern takes too long, as a "
+        "leading .* can",
+        base::counted(messages, "message"));
 }
 
 bool is_condition(std::string const& text)

@@ -28,7 +28,7 @@ def account_in(answer):
 
 
 @KINDS
-@pytest.mark.parametrize("line", ["move q to", "copy q to", "inspect q", "dump q -o FILE"])
+@pytest.mark.parametrize("line", ["move q to", "copy q to", "inspect q", "dump q -o FILE", "purge q --where body=1 --yes"])
 def test_messages_that_a_consumer_holds_are_named(scene, arguments, line):
     scene.queue("q", arguments, messages=4)
     scene.queue("to")
