@@ -78,20 +78,32 @@ Load::Load(session::Session& session, LoadOptions options)
       m_amqp(session, {.command = "queue load"})
 {
     check_choice();
-    if (!m_options.preview) { // before the progress of an earlier run is read
-        m_lock.emplace(session, session::LockOptions{
-                                    .name = lock_name(), .command = "queue load", .subject = m_options.file.string()});
+    choose_sections();
+    if (!m_options.preview) {
+        // A new load that waited for another would publish all messages again.
+        bool const continues = m_options.restart || std::ranges::any_of(m_sections, &SectionLoad::was_interrupted);
+        session::LockOptions locking{.name = lock_name(), .command = "queue load", .subject = m_options.file.string()};
+        locking.patience = continues ? locking.patience : base::milliseconds(0);
+        m_lock.emplace(session, locking);
+        if (continues) { // the other run may have come further
+            choose_sections();
+        }
     }
+    m_amqp.disconnect();
+    check_interruption();
+}
+
+void Load::choose_sections()
+{
+    m_sections.clear();
     auto const& sections = m_contents.sections;
     for (std::size_t i = 0; i < sections.size(); ++i) {
         bool const wanted = m_options.from.empty() ? sections.size() == 1 || sections[i].totals.messages > 0
                                                    : sections[i].header.queue.name == m_options.from;
         if (wanted) {
-            m_sections.emplace_back(session, m_amqp, m_options, SectionLoad::Place{m_contents, i});
+            m_sections.emplace_back(m_session, m_amqp, m_options, SectionLoad::Place{m_contents, i});
         }
     }
-    m_amqp.disconnect();
-    check_interruption();
 }
 
 /// The same whether or not the only queue of the file is named.

@@ -33,6 +33,7 @@ public:
     void run(std::function<transfer::MoveProgress()> const& progress);
 
 private:
+    void choose_sections();
     std::string lock_name() const;
     void check_choice() const;
     void check_interruption() const;

@@ -43,9 +43,12 @@ void Move::Run::run(MoveProgress const& progress)
     topology::refuse(obstacles());
     std::optional<session::Lock> lock;
     if (m_order.stands_alone) {
-        lock.emplace(m_there, session::LockOptions{.name = lock_name(source_name(), m_order.to),
-                                                   .command = fmt::format("queue {}", m_order.verb()),
-                                                   .subject = topology::title_of(m_source.object())});
+        session::LockOptions locking{.name = lock_name(source_name(), m_order.to),
+                                     .command = fmt::format("queue {}", m_order.verb()),
+                                     .subject = topology::title_of(m_source.object())};
+        // A copy that waited for another would copy all messages again.
+        locking.patience = m_order.copy ? base::milliseconds(0) : locking.patience;
+        lock.emplace(m_there, locking);
     }
     bool const kept_by_other =
         m_source.behavior && m_source.behavior->single_active_consumer && m_source.consumers > 0 && !is_endless();
