@@ -83,6 +83,9 @@ SectionLoad::SectionLoad(session::Session& session, session::Amqp& amqp, LoadOpt
     auto const& section = place.contents.sections.at(place.section);
     auto const& dumped = section.header.queue;
     m_target = inspect_target(session, amqp, options.to.empty() ? dumped.name : options.to, dumped);
+    if (options.verify) {
+        transfer::require_verifiable(m_target);
+    }
     m_origin = origin_facts();
     m_progress_file = progress_path(session.settings(), m_target.queue.name, place);
     m_report = {.transfer = {.copy = true,

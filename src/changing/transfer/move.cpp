@@ -8,6 +8,7 @@
 #include "topology/dead_letters.hpp"
 #include "transfer/move_run.hpp"
 #include "transfer/scan.hpp"
+#include "transfer/verify.hpp"
 
 #include <fmt/format.h>
 
@@ -44,6 +45,9 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
             m_target = inspect_queue(there, interruptible, m_order.to);
         } catch (base::Error const& error) {
             throw about_target(error, here, there);
+        }
+        if (m_order.verify && m_order.stands_alone) {
+            require_verifiable(*m_target);
         }
         m_target_had = m_target->ready;
         auto const& context = there.settings().context;

@@ -75,4 +75,14 @@ std::optional<std::uint64_t> verify_queue(session::Session& session, Verificatio
     return checked.missing + dropped;
 }
 
+void require_verifiable(QueueFacts const& target)
+{
+    if (target.is_stream()) {
+        throw base::Error(
+            base::ExitCode::usage,
+            fmt::format("--verify: \"{}\" is a stream, which stores messages in another form", target.queue.name),
+            "Nothing was published. Leave out --verify.");
+    }
+}
+
 } // namespace rmqha::transfer

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "messaging/consumer.hpp"
+#include "transfer/queue_facts.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -25,5 +26,8 @@ struct Verification {
 /// warning, when the queue cannot be checked or would be harmed.
 std::optional<std::uint64_t> verify_queue(session::Session& session, Verification const& verification,
                                           std::vector<std::uint64_t> expected);
+
+/// Throws Error(usage) for a target that can never be verified, so that no run ends with that surprise.
+void require_verifiable(QueueFacts const& target);
 
 } // namespace rmqha::transfer

@@ -101,6 +101,13 @@ def test_an_interrupted_purge_says_how_far_it_came(scene):
     assert "dropped before it stopped" in purging.finish(130).flat
 
 
+def test_a_stream_that_cannot_be_verified_gets_nothing(scene):
+    scene.queue("q", messages=1)
+    scene.queue("events", {"x-queue-type": "stream"})
+    assert "Leave out --verify" in scene.rmqha("queue move q events --verify", 64).flat
+    scene.holds({"q": 1})
+
+
 def test_an_error_about_the_target_names_its_context(scene):
     scene.queue("q", messages=1)
     scene.context("there")
