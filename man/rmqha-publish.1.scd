@@ -86,7 +86,8 @@ _BODY_
 	*--no-confirm*.
 
 	If the input is a pipe, and neither this option nor *--checkpoint* is given, such messages are saved in a new file in
-	_~/.local/state/rmqha/safety-copies_, which rmqha names. Delete it when you have sent them again.
+	_~/.local/state/rmqha/safety-copies_, which rmqha names. Delete it when you have sent them again. A record from a pipe
+	that rmqha rejects is saved there as it came, with all that was read behind it.
 
 *--checkpoint* _FILE_
 	@help. See *CHECKPOINTS*.

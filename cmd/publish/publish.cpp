@@ -6,6 +6,8 @@
 #include "cmd/publish/preview.hpp"
 #include "cmd/publish/report.hpp"
 
+#include "base/file.hpp"
+#include "base/random.hpp"
 #include "base/units.hpp"
 #include "messaging/checkpoint.hpp"
 #include "messaging/failed_file.hpp"
@@ -138,6 +140,18 @@ base::ExitCode report_unfinished(output::Console& console, bool is_followed)
     return base::ExitCode::partial;
 }
 
+/// The writer of a pipe, such as `rmqha consume`, may have no copy of what was read.
+void save_rejected(output::Console& console, std::string_view input)
+{
+    auto const file = base::state_home() / "safety-copies" / fmt::format("rejected-{}.txt", base::random_name());
+    try {
+        base::write_file(file, input);
+        console.warn(fmt::format("the rejected input, and what was read behind it, is saved in \"{}\"", file.string()));
+    } catch (base::Error const& error) {
+        console.error(fmt::format("the rejected input cannot be saved: {}", error.what()), "");
+    }
+}
+
 base::ExitCode publish(Context& context, PublishOptions const& options)
 {
     if (context.dry_run()) {
@@ -173,6 +187,10 @@ base::ExitCode publish(Context& context, PublishOptions const& options)
         failed->refuse_as_input(source->fd());
     } else if (publishing.confirms && !options.checkpoint && is_piped(options.input)) {
         failed.emplace(); // what came from it is nowhere else
+    }
+    if (!options.checkpoint && is_piped(options.input)) {
+        source = messaging::make_salvaging_source(std::move(source),
+                                                  [&](std::string_view rest) { save_rejected(context.console, rest); });
     }
     if (failed) {
         source = messaging::make_guarded_source(std::move(source), [&] { return failed->good(); });

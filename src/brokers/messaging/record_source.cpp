@@ -59,15 +59,22 @@ public:
 
     Next next(Message& into) override
     {
+        m_given_at = std::string::npos;
         auto const result = find();
         if (result == Next::message && is_unfinished()) {
             m_options.on_unfinished();
             return Next::end;
         }
         if (result == Next::message) {
+            m_given_at = m_begin;
             take(into);
         }
         return result;
+    }
+
+    std::string_view rejected_input() const override
+    {
+        return std::string_view(m_buffer).substr(std::min(m_given_at, m_buffer.size()));
     }
 
     bool left_over(Message& into) override
@@ -301,6 +308,7 @@ private:
     std::string m_buffer;
     std::size_t m_begin = 0;    ///< of the current record
     std::size_t m_searched = 0; ///< bytes of it known to hold no delimiter
+    std::size_t m_given_at = std::string::npos; ///< the record of the last call of next(), if that had one
     std::size_t m_delimiter_size = 0;
     std::size_t m_ready_limit = 0; ///< bytes that left_over() may still read
     bool m_text = false;

@@ -129,6 +129,31 @@ private:
     std::function<bool()> m_good;
 };
 
+class SalvagingSource final : public SourceAround {
+public:
+    SalvagingSource(std::unique_ptr<Source> source, std::function<void(std::string_view)> keep)
+        : SourceAround(std::move(source)), m_keep(std::move(keep))
+    {
+    }
+
+    Next next(Message& into) override
+    {
+        try {
+            return SourceAround::next(into);
+        } catch (base::Error const&) {
+            if (auto const rest = rejected_input(); m_keep && !rest.empty()) {
+                std::exchange(m_keep, nullptr)(rest);
+            }
+            throw;
+        }
+    }
+
+    bool left_over(Message& into) override { return m_keep && SourceAround::left_over(into); }
+
+private:
+    std::function<void(std::string_view)> m_keep; ///< null once it was called
+};
+
 } // namespace
 
 std::unique_ptr<Source> make_guarded_source(std::unique_ptr<Source> source, std::function<bool()> good)
@@ -175,6 +200,12 @@ std::string read_whole(int fd, WholeOptions const& options, base::Stop const& st
                               "To send each line as a separate message, add --lines.");
         }
     }
+}
+
+std::unique_ptr<Source> make_salvaging_source(std::unique_ptr<Source> source,
+                                              std::function<void(std::string_view)> keep)
+{
+    return std::make_unique<SalvagingSource>(std::move(source), std::move(keep));
 }
 
 } // namespace rmqha::messaging

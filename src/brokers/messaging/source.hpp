@@ -58,6 +58,8 @@ public:
     virtual bool left_over(Message& /*into*/) { return false; }
     /// From now on left_over() also takes what such an input has ready, 1 MiB at most in all. It never waits.
     virtual void include_ready() {}
+    /// After next() has thrown over a record: that record and all that was read behind it, as it came.
+    virtual std::string_view rejected_input() const { return {}; }
     /// To be polled for POLLIN after `later`; -1 when it never says so.
     virtual int fd() const noexcept { return -1; }
     /// How many messages there are in all, where that is known.
@@ -100,5 +102,9 @@ struct WholeOptions {
 };
 /// All of `fd` as one body. Throws base::Error(data, unavailable or timeout), base::Interrupted.
 std::string read_whole(int fd, WholeOptions const& options, base::Stop const& stop);
+
+/// Gives `keep` the rejected_input() of a source that throws, in place of left_over().
+std::unique_ptr<Source> make_salvaging_source(std::unique_ptr<Source> source,
+                                              std::function<void(std::string_view)> keep);
 
 } // namespace rmqha::messaging

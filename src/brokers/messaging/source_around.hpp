@@ -14,6 +14,7 @@ public:
     Next next(Message& into) override { return m_source->next(into); }
     bool left_over(Message& into) override { return m_source->left_over(into); }
     void include_ready() override { m_source->include_ready(); }
+    std::string_view rejected_input() const override { return m_source->rejected_input(); }
     int fd() const noexcept override { return m_source->fd(); }
     std::optional<std::uint64_t> total() const override { return m_source->total(); }
     std::optional<Extent> extent() const override { return m_source->extent(); }

@@ -1,6 +1,9 @@
 """Messages that pass through a pipe are in a queue, with their reader, or in a file that is named."""
 import re
 import subprocess
+from pathlib import Path
+
+import pytest
 
 from lab.wait import wait_until
 from system.scripts.queues import fill, numbers_in
@@ -22,6 +25,15 @@ def test_piped_input_that_is_not_published_can_be_sent_again(vhost):
     vhost.rmqha("publish --ndjson --file", re.search('--file "(.*)"', said.err)[1])
     assert numbers_in(vhost, "jobs") == list(range(50))
     assert ".ndjson" not in vhost.rmqha("publish -r jobs --lines", stdin=lines)
+
+
+@pytest.mark.parametrize("bad, code", [("no envelope", 65), ('{"routing_key": "other", "body": "1"}', 64)])
+def test_piped_input_that_is_rejected_is_saved_with_what_follows(vhost, bad, code):
+    fill(vhost, "jobs", 0)
+    rest = f'{bad}\n{{"body": "2"}}\n'
+    said = vhost.rmqha("publish -r jobs --ndjson", stdin='{"body": "0"}\n' + rest, exits=code)
+    assert Path(re.search('saved in "(.*rejected.*)"', said.err)[1]).read_text() == rest
+    assert numbers_in(vhost, "jobs") == [0]
 
 
 def test_a_recording_ends_with_its_reader(cluster):
