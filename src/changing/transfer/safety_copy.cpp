@@ -294,9 +294,11 @@ void SafetyCopy::report(std::optional<std::uint64_t> dropped, std::uint64_t retu
     if (m_puts_back && load && !m_error && m_facts.behavior && !dead_letters &&
         put_back(m_session, m_facts, m_file, returned)) {
         std::filesystem::remove(m_file);
+        // A nack that does not count drops nothing, and may have arrived just before the connection broke.
         return m_session.console.warn(fmt::format(
-            "queue \"{}\" dropped {} at its delivery limit; rmqha has published {} again, behind the others", name,
-            base::counted(returned, "message"), returned == 1 ? "it" : "them"));
+            "queue \"{0}\" {1} {2} at its delivery limit; rmqha has published {3} again, behind the others{4}", name,
+            m_counts_nacks ? "dropped" : "may have dropped", base::counted(returned, "message"),
+            returned == 1 ? "it" : "them", m_counts_nacks ? "" : ", so some may be there twice"));
     }
     m_dropped = {.messages = dropped.value_or(0), .file = load ? load->arguments.front() : ""};
     auto const copy = !load ? "No copy was saved."
