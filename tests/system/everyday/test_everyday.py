@@ -192,7 +192,7 @@ class TestWatching:
     def test_a_slow_reader_neither_holds_up_publishers_nor_fills_a_dead_letter_queue(self, vhost):
         vhost.rmqha("setup set queue dead")
         vhost.rmqha("policy set all ^rmqha overflow=reject-publish dead-letter-exchange= dead-letter-routing-key=dead")
-        tap = watch(vhost, "amq.fanout", stdout=subprocess.PIPE)
+        tap = watch(vhost, "amq.fanout --accept unroutable-messages", stdout=subprocess.PIPE)
         tap.send_signal(signal.SIGSTOP)
         vhost.rmqha("publish -e amq.fanout -r any --lines", stdin="x\n" * 11_000)
         tap.send_signal(signal.SIGCONT)

@@ -39,7 +39,8 @@ def test_a_watched_exchange_still_returns_what_it_cannot_route(vhost, keys):
         vhost.client.channel.basic_publish("amq.topic", "user.gone", "other")
     vhost.client.channel.basic_publish("amq.topic", "user.new", "wanted")
     assert tap.finish().out == "wanted\n"
-    assert "--accept unroutable-messages" in vhost.rmqha("consume --exchange amq.topic --binding-key order.new --yes", exits=1).flat
+    refused = vhost.rmqha("consume --exchange amq.topic --binding-key order.new --yes", exits=1)
+    assert "--accept unroutable-messages" in refused.flat
 
 
 def test_a_graph_has_all_routes_and_marks_dead_ends(cluster, vhost):
