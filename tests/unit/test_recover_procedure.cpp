@@ -110,7 +110,7 @@ public:
             return line.ends_with(k_status) || line.ends_with(": date +%s") ||
                    line.find(": test -d ") != std::string::npos || line.find(": stat -") != std::string::npos ||
                    line.find(": find ") != std::string::npos || line.find(": grep ") != std::string::npos ||
-                   line.find("value_global, [internal_cluster_id]") != std::string::npos;
+                   line.find("[ClusterId(N)]") != std::string::npos;
         });
         return lines;
     }

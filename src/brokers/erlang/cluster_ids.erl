@@ -1,3 +1,3 @@
-%% Prints "id: NODE ID" for the node and each of its peers.
-[io:format("~nid: ~s ~s~n", [N, Id]) || N <- [node() | nodes()],
-    Id <- [rpc:call(N, rabbit_runtime_parameters, value_global, [internal_cluster_id], 5000)], not is_tuple(Id)], ok.
+%% Prints "id: NODE ID" for the node and each of its peers that knows one.
+-include("cluster_id.hrl").
+[io:format("~nid: ~s ~s~n", [N, Id]) || N <- [node() | nodes()], Id <- [ClusterId(N)], Id /= unknown], ok.
