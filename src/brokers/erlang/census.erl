@@ -27,12 +27,13 @@ Requests = lists:zipwith(fun
     (_, {Name, _}) when is_map_key(Name, Leaders) ->
         #{Name := Id} = Leaders, {Id, rpc:async_call(node(), rabbit_fifo_client, stat, [Id, 5000])};
     (_, _) -> null end, lists:map(fun amqqueue:get_type/1, Lasting), lists:map(fun amqqueue:get_pid/1, Lasting)),
+%% The ready messages are not all, even without consumers: a quorum queue withholds those that are delayed or dead.
+Total = fun(Id) -> Or(null, fun() ->
+    try {ok, #{machine := #{num_messages := All}}, _} = ra:member_overview(Id), All
+    catch error:undef -> {ok, {_, Count}, _} = ra:local_query(Id, fun rabbit_fifo:query_messages_total/1), Count end end) end,
 Answers = lists:map(fun({Whom, Request}) -> case rpc:yield(Request) of
         {ok, [{_, All}, {_, Persistent}, {_, Consumers}]} -> [Whom, leader, All, Persistent, Consumers];
-        {ok, Ready, 0} -> [null, leader, Ready, Ready, 0];
-        {ok, _, Consumers} -> case catch ra:member_overview(Whom) of
-            {ok, #{machine := #{num_messages := All}}, _} -> [null, leader, All, All, Consumers];
-            _ -> [null, leader, null, null, Consumers] end;
+        {ok, _, Consumers} -> All = Total(Whom), [null, leader, All, All, Consumers];
         _ when is_tuple(Whom) -> [null, unknown];
         {badrpc, {'EXIT', {noproc, _}}} -> [Whom, stopped];
         _ -> [Whom, unknown] end;
