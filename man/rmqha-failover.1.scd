@@ -487,7 +487,7 @@ processes, files, logs and RabbitMQ's own tools; see *NODE HOSTS* in *rmqha*(1).
 step, waits for its effect, and checks again.
 
 A cluster has recovered when its nodes see each other, and it can spare a node as it could before: quorum queues,
-streams, the stream coordinator and the metadata store have their members, and these take part; each durable classic
+streams, the metadata store and the broker's other Raft groups have their members, and these take part; each durable classic
 queue answers, and has the mirrors that its policy asks for. The queues are compared with those before the first step:
 see *QUEUES BEFORE AND AFTER*. *recover* waits for
 members that are catching up. It then checks the cluster as *rmqha monitor check* does, if it can log in. A member that
@@ -534,7 +534,7 @@ possible steps:
 	Only with *--force-boot* or *--lost*.
 
 *restore*
-	The node runs without its member of a quorum queue or of the stream coordinator. The member is started, or
+	The node runs without its member of a quorum queue, the stream coordinator or another Raft group. It is started, or
 	replaced if its data is gone. A member that was removed from the coordinator but still runs is also replaced,
 	unless it may know of a stream that the coordinator does not; the node's log then names the stream.
 
@@ -664,8 +664,9 @@ A step that fails in the same way twice, at least 10 seconds apart, is not tried
 
 	Before it forces anything, rmqha copies each survivor's data directory to _DIRECTORY.TIME_; delete these copies when
 	you no longer need them. Running survivors are not stopped for this, so the copy of a classic queue in use may be
-	inconsistent. The steps *force-metadata*, *force-queues*, *force-coordinator*, *shrink-streams*, *delete-queues* and
-	*forget* follow, as far as needed. They call internal functions of RabbitMQ; if a release lacks one of them,
+	inconsistent. The steps *force-metadata*, *force-queues*, *force-coordinator*, *force-services*, *shrink-streams*,
+	*delete-queues* and *forget* follow, as far as needed. Services are the broker's other Raft groups, such as that for
+	the sole connections of AMQP 1.0. The steps call internal functions of RabbitMQ; if a release lacks one of them,
 	the command refuses before the first of these steps.
 
 	The lost nodes must never run with their old data again: together they are still a majority, and can overwrite what

@@ -23,11 +23,13 @@ namespace {
 
 ordered_json group_plan_json(recover::GroupPlan const& plan)
 {
-    constexpr std::array k_types{"metadata_store", "stream_coordinator", "quorum", "stream", "classic"};
+    constexpr std::array k_types{"metadata_store", "stream_coordinator", "quorum", "stream", "classic", "service"};
     constexpr std::array k_outcomes{"kept", "forced", "deleted", "unavailable"};
     ordered_json json{{"type", k_types.at(static_cast<std::size_t>(plan.group.kind))}};
     if (plan.group.is_queue()) {
         json.update({{"vhost", plan.group.vhost}, {"name", plan.group.name}});
+    } else if (plan.group.kind == recover::ReplicaGroup::Kind::service) {
+        json["name"] = plan.group.name;
     }
     json["outcome"] = k_outcomes.at(static_cast<std::size_t>(plan.outcome));
     if (plan.outcome == recover::GroupPlan::Outcome::forced) {

@@ -114,6 +114,15 @@ TEST_CASE("a node without a member of the stream coordinator has not recovered",
     CHECK(plan_for(facts, {.node = k_b}) == StepNames{"restore rabbit@b"});
 }
 
+TEST_CASE("a node that is a member of another Raft group must run that member", "[recover]")
+{
+    auto facts = well_cluster();
+    auto& members = facts.census->groups.emplace_back(group_on(ReplicaGroup::Kind::service, {k_a, k_c})).members;
+    next_is<recover::Done>(facts);
+    members.push_back({.node = k_b, .state = Replica::State::stopped});
+    CHECK(plan_for(facts, {.node = k_b}) == StepNames{"restore rabbit@b"});
+}
+
 TEST_CASE("members that catch up are waited for, and those that take no part are reported", "[recover]")
 {
     auto facts = well_cluster();

@@ -106,6 +106,20 @@ TEST_CASE("nothing is forced before the question and the copy, and the result is
     rescue_does<recover::Done>(facts, k_two_lost, tried);
 }
 
+TEST_CASE("a Raft group that only the node knows of is forced, or the rescue is not done", "[recover]")
+{
+    auto facts = lone_survivor();
+    facts.census->groups = {group_on(GroupKind::service, {k_a, k_b, k_c}, "sole")};
+    facts.node(k_a).members = {k_a};
+    facts.settled = true;
+    recover::Tried tried;
+    tried.add("give-up", k_a, {});
+    auto const step = rescue_does<recover::Step>(facts, k_two_lost, tried);
+    CHECK(std::ranges::contains(std::get<std::vector<std::string>>(step.commands.at(0).what), "sole"));
+    tried.add(step.code, k_a, {});
+    CHECK_THAT(rescue_does<recover::Stuck>(facts, k_two_lost, tried).reason, Contains(R"(the Raft group "sole")"));
+}
+
 TEST_CASE("a rescue that is repeated does not copy the data again", "[recover]")
 {
     auto facts = lone_survivor();

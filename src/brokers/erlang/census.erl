@@ -10,7 +10,7 @@
 %% "shape".
 %% to 3.13: amqqueue:get_slave_pids/1 amqqueue:get_sync_slave_pids/1
 %% to 4.2: rabbit_mnesia:cluster_nodes/1
-%% from 3.9: osiris_writer:query_replication_state/1 ra_directory:uid_of/2
+%% from 3.9: osiris_writer:query_replication_state/1 ra_directory:list_registered/1 ra_directory:uid_of/2
 %% from 3.9: rabbit_stream_coordinator:log_overview/1 rabbit_stream_coordinator:members/1
 %% from 3.12: ra:member_overview/1 rabbit_amqqueue:list_durable/0 rabbit_nodes:list_members/0 rabbit_nodes:list_running/0
 -include("replica_groups.hrl").
@@ -67,9 +67,10 @@ Exchanges = lists:map(fun(X) -> {_, VHost, _, Name} = element(2, X), [VHost, Nam
 Down = maps:from_list([{N, VHost} || Detailed, Serves, N <- Nodes, [VHost | _] <- [Call(N, rabbit_vhost_sup_sup, check, [])]]),
 io:put_chars([10, "census:", base64:encode(iolist_to_binary(rabbit_json:encode(#{
     groups => [G || Khepri, G <- Group(metadata, rabbitmq_metadata)] ++ Group(coordinator, rabbit_stream_coordinator)
+              ++ [G#{name => Name} || Name <- Services, G <- Group(service, Name)]
               ++ lists:flatmap(Queue, if Deep -> Queues; true -> Replicated end),
     details => Details, shapes => lists:map(Describe, Shapes), exchanges => Exchanges,
     bindings => Bindings, down_vhosts => Down, members => [N || Detailed, Serves, N <- Or(Nodes, fun() -> Cluster(fun rabbit_nodes:list_members/0, all) end)],
     has_delayed => Detailed andalso Serves andalso Or(false, fun() -> lists:keymember('x-delayed-message', 3, rabbit_exchange:list()) end),
     has_queues => Serves, unsynced => Unsynced, missing => Missing,
-    can_force => erlang:function_exported(ra_server_proc, force_shrink_members_to_current_member, 1)}))), 10]).
+    can_force => CanForce}))), 10]).

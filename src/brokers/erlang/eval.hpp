@@ -55,6 +55,7 @@ extern Script const k_promote_mirrors;
 extern Script const k_reconnect;
 extern Script const k_restore_coordinator_member;
 extern Script const k_restore_quorum_members;
+extern Script const k_restore_service_member;
 extern Script const k_round_trips;
 extern Script const k_set_extra_bcc;
 extern Script const k_shrink_lost_streams;

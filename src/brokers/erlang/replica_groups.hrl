@@ -34,6 +34,11 @@ Group = fun(Kind, Name) ->
     [#{kind => Kind, members => Or([], fun() ->
          {ok, Ids, _} = ra:members({local, {Name, Host}}, 5000), [Member(Name, N) || {_, N} <- Ids] end)}
      || Host <- lists:sublist(Hosts(Name), 1)] end,
+%% The other Raft groups of the broker and its plugins, where they can be forced.
+CanForce = erlang:function_exported(ra_server_proc, force_shrink_members_to_current_member, 1),
+Services = lists:usort([Name || CanForce, {N, #{}} <- maps:to_list(Raft),
+                                Listed <- [Call(N, ra_directory, list_registered, [coordination])], is_list(Listed),
+                                {Name, _} <- Listed]) -- [rabbitmq_metadata, rabbit_stream_coordinator],
 Coordinators = Hosts(rabbit_stream_coordinator),
 Tail = fun(Stream, N) -> Or(#{}, fun() ->
     true = Deep orelse (Detailed andalso N == maps:get(leader_node, Stream)),

@@ -117,11 +117,9 @@ void add_bindings(Census& census, nlohmann::json const& answer)
 
 ReplicaGroup group_in(nlohmann::json const& entry)
 {
-    static std::map<std::string, GroupKind> const kinds{{"metadata", GroupKind::metadata},
-                                                        {"coordinator", GroupKind::coordinator},
-                                                        {"quorum", GroupKind::quorum},
-                                                        {"stream", GroupKind::stream},
-                                                        {"classic", GroupKind::classic}};
+    static std::map<std::string, GroupKind> const kinds{
+        {"metadata", GroupKind::metadata}, {"coordinator", GroupKind::coordinator}, {"quorum", GroupKind::quorum},
+        {"stream", GroupKind::stream},     {"classic", GroupKind::classic},         {"service", GroupKind::service}};
     ReplicaGroup group{.kind = kinds.at(entry.at("kind").get<std::string>()),
                        .vhost = entry.value("vhost", ""),
                        .name = entry.value("name", "")};
@@ -184,6 +182,9 @@ std::string labels_of(std::vector<ReplicaGroup const*> const& groups)
 
 std::string label_of(ReplicaGroup const& group)
 {
+    if (group.kind == GroupKind::service) {
+        return fmt::format(R"(the Raft group "{}")", group.name);
+    }
     if (!group.is_queue()) {
         return group.kind == GroupKind::metadata ? "the metadata store" : "the stream coordinator";
     }

@@ -63,7 +63,8 @@ using QueueKey = std::pair<std::string, std::string>; ///< vhost and name
 
 /// Something that needs a majority of its members, or a classic queue with its one.
 struct ReplicaGroup {
-    enum class Kind { metadata, coordinator, quorum, stream, classic };
+    /// service: any other Raft group of the broker or of a plugin, known only by its name
+    enum class Kind { metadata, coordinator, quorum, stream, classic, service };
     Kind kind = Kind::quorum;
     std::string vhost{}; ///< of a queue or stream
     std::string name{};
@@ -71,7 +72,7 @@ struct ReplicaGroup {
     std::vector<Replica> members{}; ///< that of a classic queue is the leader if it answers, and stopped if it is dead
     QueueDetails details{};
 
-    bool is_queue() const { return kind != Kind::metadata && kind != Kind::coordinator; }
+    bool is_queue() const { return kind == Kind::quorum || kind == Kind::stream || kind == Kind::classic; }
     QueueKey key() const { return {vhost, name}; }
     bool has_leader() const;
     /// A classic queue whose node runs without its process.

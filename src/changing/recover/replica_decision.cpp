@@ -191,7 +191,7 @@ std::optional<Step> restore_step(Census const& census, std::string const& node)
 {
     auto const stopped = groups_where(census, [&](ReplicaGroup const& group) {
         auto const* const member = group.on(node);
-        bool const restartable = group.kind == GroupKind::quorum || group.kind == GroupKind::coordinator;
+        bool const restartable = group.kind != GroupKind::metadata && group.kind != GroupKind::stream;
         return member == nullptr ? group.kind == GroupKind::coordinator
                                  : restartable && member->state == ReplicaState::stopped;
     });
@@ -210,6 +210,11 @@ std::optional<Step> restore_step(Census const& census, std::string const& node)
     }
     if (has_kind(stopped, GroupKind::coordinator)) {
         step.commands.push_back({node, erlang::eval_command(erlang::k_restore_coordinator_member)});
+    }
+    for (auto const* const group : stopped) {
+        if (group->kind == GroupKind::service) {
+            step.commands.push_back({node, erlang::eval_command(erlang::k_restore_service_member, {group->name})});
+        }
     }
     return step;
 }

@@ -17,7 +17,7 @@ std::optional<Decision> step_for_replicas(Facts const& facts, Wanted const& want
 /// The same without adding any: restores members that do not run, and waits until each group works.
 std::optional<Decision> step_for_members(Facts const& facts, Tried const& tried);
 
-/// Starts the members of quorum queues and of the stream coordinator that should run on `node`. Nothing: all do.
+/// Starts the members of quorum queues, the stream coordinator and services that should run on `node`. Nothing: all do.
 std::optional<Step> restore_step(Census const& census, std::string const& node);
 
 /// Whether the queue or stream should have a member on `node`, and has none. It should if it has fewer than it was

@@ -68,12 +68,39 @@ void add_deletions(Step& step, Plans const& queues)
     add_batches(step, erlang::k_delete_lost_queues, queues);
 }
 
+/// Of a group that is no queue.
+std::string raft_name(ReplicaGroup const& group)
+{
+    return group.kind == GroupKind::metadata      ? "rabbitmq_metadata"
+           : group.kind == GroupKind::coordinator ? "rabbit_stream_coordinator"
+                                                  : group.name;
+}
+
 Command force_command(GroupPlan const& plan)
 {
     auto const nodes = surviving_nodes(plan);
-    auto const* const name =
-        plan.group.kind == ReplicaGroup::Kind::metadata ? "rabbitmq_metadata" : "rabbit_stream_coordinator";
-    return {nodes.front(), erlang::eval_command(erlang::k_force_named_group, {name, erlang::list(nodes)})};
+    return {nodes.front(),
+            erlang::eval_command(erlang::k_force_named_group, {raft_name(plan.group), erlang::list(nodes)})};
+}
+
+/// For the groups that keep their majority; nothing if none has a member on `lost`.
+std::optional<Argv> drop_command(RescuePlan const& plan, std::string const& lost)
+{
+    auto const kept = plans_where(plan, [&](GroupPlan const& one) {
+        auto const kind = one.group.kind;
+        return (kind == GroupKind::quorum || kind == GroupKind::coordinator || kind == GroupKind::service) &&
+               one.outcome == PlanOutcome::kept && one.group.on(lost) != nullptr;
+    });
+    std::vector<std::string> names;
+    for (auto const* const one : kept) {
+        if (!one->group.is_queue()) {
+            names.push_back(raft_name(one->group));
+        }
+    }
+    if (kept.empty()) {
+        return std::nullopt;
+    }
+    return erlang::eval_command(erlang::k_drop_lost_members, {lost, erlang::list(names)});
 }
 
 void add_backups(Step& step, Facts const& facts, RescueOptions const& options)
@@ -271,6 +298,10 @@ std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options,
         add("force-coordinator", "the stream coordinator has lost its majority").commands = {
             force_command(*coordinator)};
     }
+    auto const services = plans_of(plan, GroupKind::service, PlanOutcome::forced);
+    std::ranges::transform(
+        services, std::back_inserter(add("force-services", "other Raft groups have lost their majority").commands),
+        [](GroupPlan const* service) { return force_command(*service); });
     auto const streams = plans_where(plan, [](GroupPlan const& one) {
         return one.group.kind == GroupKind::stream &&
                (one.outcome == PlanOutcome::forced || one.outcome == PlanOutcome::kept);
@@ -284,11 +315,8 @@ std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options,
     bool const dropped = !plans_of(plan, GroupKind::metadata, PlanOutcome::forced).empty();
     auto& forget = add("forget", "the cluster still counts the lost nodes");
     for (auto const& lost : options.lost) {
-        if (std::ranges::any_of(plan, [&](GroupPlan const& one) {
-                bool const raft = one.group.kind == GroupKind::quorum || one.group.kind == GroupKind::coordinator;
-                return raft && one.outcome == PlanOutcome::kept && one.group.on(lost) != nullptr;
-            })) {
-            forget.commands.push_back({speaker.name, erlang::eval_command(erlang::k_drop_lost_members, {lost})});
+        if (auto const drop = drop_command(plan, lost)) {
+            forget.commands.push_back({speaker.name, *drop});
         }
         if (!dropped && contains(speaker.members, lost)) {
             forget.commands.push_back({speaker.name, Argv{"rabbitmqctl", "forget_cluster_node", lost}});
