@@ -103,17 +103,17 @@ def replace(trial):
     trial.kind = "setup apply --replace"
     # The file keeps every route.
     trial.expectation.passing = ("route", "alternate-exchange", "dead-letters", "auto-delete")
-    limit = trial.random.choice((10**8, 10**8, 10**8, -1))  # the broker refuses the last
+    is_valid = trial.random.choice((True, True, True, False))
     trial.log(f'the file changes "{name}" of the {kind}')
 
     def edit(lists):
         one = next(one for one in lists[kind] if one["name"] == name)
         if kind == "queues":
-            one["arguments"]["x-max-length-bytes"] = limit
+            one["arguments"] |= {"x-max-length-bytes": 10**8} if is_valid else {"x-message-ttl": 10**15}  # too long for a broker
         else:
             one["auto_delete"] = not one["auto_delete"]
 
-    wishes = {("replaced", name)} if kind == "queues" and limit > 0 else ()
+    wishes = {("replaced", name)} if kind == "queues" and is_valid else ()
     kill_after = (0, trial.random.uniform(0.05, 0.4)) if trial.chance(0.2) else None
     with SingleVhost(trial.source) as cluster:
         change(trial, [*cluster, "setup", "apply", _definitions_file(trial, edit), "--replace"], wishes, kill_after,
