@@ -222,12 +222,19 @@ private:
 
     void add_named(Policy const* before, Policy policy, std::vector<std::string> names)
     {
-        constexpr std::size_t k_most_names = 200; // the broker limits the size of a pattern
+        // Bytes. RabbitMQ 4.2.8 and later refuse more, also when they import the definitions of an older cluster.
+        constexpr std::size_t k_longest_pattern = 1024;
         std::ranges::sort(names);
         auto const stem = policy.name;
-        for (std::size_t at = 0; at < names.size(); at += k_most_names) {
-            auto const part = std::span(names).subspan(at, std::min(k_most_names, names.size() - at));
-            policy.pattern = base::pattern_for({part.begin(), part.end()});
+        for (auto next = names.begin(); next != names.end();) {
+            std::vector<std::string> part{*next++};
+            for (auto size = base::pattern_for(part).size(); next != names.end(); part.push_back(*next++)) {
+                size += base::escaped_pattern(*next).size() + 1;
+                if (size > k_longest_pattern) {
+                    break;
+                }
+            }
+            policy.pattern = base::pattern_for(part);
             policy.priority = priority_above(m_policies);
             for (int number = 2; is_taken(policy); ++number) {
                 policy.name = fmt::format("{}-{}", stem, number);

@@ -24,9 +24,9 @@ def cluster(program, version):
         yield made
 
 
-def fill(vhost, count):
+def fill(vhost, count, stem="q"):
     """Each queue gets the numbers below BACKLOG, by its name as the key."""
-    names, channel = [f"q{number}" for number in range(count)], vhost.client.channel
+    names, channel = [f"{stem}{number}" for number in range(count)], vhost.client.channel
     channel.exchange_declare("events", durable=True)
     for name in names:
         channel.queue_declare(name, durable=True, arguments={"x-queue-type": "classic"})
@@ -233,3 +233,11 @@ def test_the_consumer_of_a_move_whose_node_has_died_does_not_keep_the_spare_queu
         assert vhost.queue_types() == {"q0": "quorum"}
     finally:
         cluster.control("restart", 3)
+
+
+def test_the_patterns_of_its_policies_are_short_enough_for_every_release(vhost):
+    names = fill(vhost, 6, stem="long." * 40)
+    vhost.rmqha(f"{IN_PLACE} --all")
+    assert_intact(vhost, names)
+    lengths = [len(policy["pattern"]) for policy in vhost.cluster.api("GET", f"policies/{vhost.path}")]
+    assert len(lengths) > 1 and max(lengths) <= 1024
