@@ -931,7 +931,7 @@ Rules:
 
 *AUDIT-DEFAULT-PASSWORD*
 	Critical: the password of a user is its name, empty, or a well-known default. This is checked against the password
-	hash, without logging in.
+	hash, without logging in. It is unknown for a plugin's hash, and for PBKDF2, which makes guessing too slow.
 
 *AUDIT-ADMIN-TAG*
 	A user with the tag _administrator_ has client connections other than those of *rmqha monitor*.

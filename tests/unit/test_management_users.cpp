@@ -1,3 +1,4 @@
+#include "management/password.hpp"
 #include "management/users.hpp"
 #include "support/catch.hpp"
 #include "support/recorded.hpp"
@@ -27,6 +28,14 @@ TEST_CASE("users are read with tags as a list, or as text up to 3.8")
     auto const denied = management::read_users(answered(k_no_administrator, 401));
     REQUIRE(management::problem_of(denied) != nullptr);
     CHECK(management::problem_of(denied)->reason == "user lacks the administrator tag");
+}
+
+TEST_CASE("a password is compared with a PBKDF2 hash")
+{
+    management::User const user{.password_hash = "MDEyMzQ1Njc4OWFiY2RlZuIPR052AyBP95yMrd9eIsjUq7czo/k4NoT+ovX9tSv5",
+                                .hashing = "rabbit_password_hashing_pbkdf2_sha256"};
+    CHECK(management::has_password(user, "secret") == true);
+    CHECK(management::has_password(user, "other") == false);
 }
 
 TEST_CASE("connections, consumers and channels are read with what is left out of them empty")

@@ -239,3 +239,13 @@ TEST_CASE("what definitions have besides is noted, not refused", "[setup]")
     CHECK(state.notes.front() == "s.json:3: queue 1: ignoring unknown member \"colour\"");
     CHECK(state.objects.front().object.fields.at("plain_text_password") == "\"p\"");
 }
+
+TEST_CASE("a hash that a broker has exported is taken as it is, and one in a user's file is checked")
+{
+    auto const exported = setup::expanded(json(R"({"rabbit_version":"4.4.2",
+"users":[{"name":"u","password_hash":"eA==","hashing_algorithm":"of_a_plugin"}]})"),
+                                          {});
+    CHECK(only(exported, Kind::user).fields.at("hashing_algorithm") == R"("of_a_plugin")");
+    CHECK(refusal("[[users]]\nname = 'u'\npassword_hash = 'eA=='\nhashing_algorithm = 'sha256'\n")
+              .contains("must be one of"));
+}

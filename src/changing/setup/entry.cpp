@@ -178,9 +178,6 @@ json checked(json const& value, Member const& member, std::string const& place)
         if (!value.is_string()) {
             refuse(place, member, "not a string");
         }
-        if (!member.words.empty()) {
-            check_word(value.get<std::string>(), member, place);
-        }
         return value;
     case Type::truth:
         if (value == "true" || value == "false") {
@@ -219,7 +216,7 @@ std::string name_from(json const& value)
     return value.is_string() ? value.get<std::string>() : canonical(value);
 }
 
-void read_members(policy::Members& members, Form const& form, Wanted& wanted)
+void read_members(policy::Members& members, Form const& form, EntryOptions const& options, Wanted& wanted)
 {
     auto const& place = members.place();
     for (auto const& member : form.members) {
@@ -232,6 +229,9 @@ void read_members(policy::Members& members, Form const& form, Wanted& wanted)
             wanted.object.id.names.push_back(name_from(base::required_json<json>(member.standard)));
         } else if (found != nullptr) {
             auto const value = checked(*found, member, place);
+            if (!member.words.empty() && (options.checks_values || member.identifies)) {
+                check_word(value.get<std::string>(), member, place);
+            }
             if (member.identifies) {
                 wanted.object.id.names.push_back(name_from(value));
             } else {
@@ -331,7 +331,7 @@ Wanted read_entry(json entry, Form const& form, std::string const& place, EntryO
     if (entry.is_object()) {
         normalise(entry, form.kind, options.strict);
     }
-    if (form.kind == Kind::queue && options.checks_arguments && entry.is_object() &&
+    if (form.kind == Kind::queue && options.checks_values && entry.is_object() &&
         entry.value("arguments", json()).is_object()) {
         for (auto const& [name, value] : entry["arguments"].items()) {
             value = queue_argument(name, value, place);
@@ -346,7 +346,7 @@ Wanted read_entry(json entry, Form const& form, std::string const& place, EntryO
     if (!form.vhost.empty()) {
         read_vhost(members, form, options, wanted);
     }
-    read_members(members, form, wanted);
+    read_members(members, form, options, wanted);
     if (options.strict) {
         members.refuse_others();
     } else if (!options.definitions) {

@@ -23,7 +23,8 @@ constexpr std::array k_user_members{
     Member{"plain_text_password", Type::text, "the password itself; others can read it here"},
     Member{"password_hash", Type::text, "hash of the password, as RabbitMQ exports it"},
     Member{"hashing_algorithm", Type::text, "how the hash was made", "", false,
-           "rabbit_password_hashing_sha256|rabbit_password_hashing_sha512|rabbit_password_hashing_md5"},
+           "rabbit_password_hashing_sha256|rabbit_password_hashing_sha512|rabbit_password_hashing_md5|"
+           "rabbit_password_hashing_pbkdf2_sha256"},
 };
 constexpr std::array k_permission_members{
     Member{"user", Type::text, "whose permissions these are", "", true},

@@ -67,7 +67,7 @@ public:
                      .patterns = m_version.empty(),
                      .strict = toml,
                      .definitions = !m_version.empty(),
-                     .checks_arguments = m_version.empty() && !options.of_cluster};
+                     .checks_values = m_version.empty() && !options.of_cluster};
         m_policies = {.path = options.path,
                       .default_vhost = options.default_vhost,
                       .vhost_given = options.vhost_given,

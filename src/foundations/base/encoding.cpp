@@ -103,4 +103,15 @@ std::string hashed(Hash hash, std::string_view bytes)
     return digest;
 }
 
+std::string pbkdf2_sha256(std::string_view password, std::string_view salt, int iterations)
+{
+    constexpr int k_length = 32;
+    std::string key(k_length, '\0');
+    auto const is_made =
+        PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()),
+                          reinterpret_cast<unsigned char const*>(salt.data()), static_cast<int>(salt.size()),
+                          iterations, EVP_sha256(), k_length, reinterpret_cast<unsigned char*>(key.data()));
+    return is_made == 1 ? key : "";
+}
+
 } // namespace rmqha::base

@@ -19,5 +19,7 @@ std::optional<std::string> percent_decoded(std::string_view text);
 enum class Hash { md5, sha256, sha512 };
 /// The digest's bytes.
 std::string hashed(Hash hash, std::string_view bytes);
+/// The 32 bytes of PBKDF2 with HMAC-SHA-256; empty if the system forbids it.
+std::string pbkdf2_sha256(std::string_view password, std::string_view salt, int iterations);
 
 } // namespace rmqha::base
