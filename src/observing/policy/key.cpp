@@ -51,6 +51,7 @@ constexpr std::array k_keys{
     Key{"max-in-memory-length", k_count, {}, "q", true, Merge::lower},
     Key{"max-length", k_count, {}, "cq", true, Merge::lower},
     Key{"max-length-bytes", k_count, {}, "cqs", true, Merge::lower},
+    Key{"member-placement-tag", k_text, {}, "q", true},
     Key{"message-ttl", k_count, {}, "cq", true, Merge::lower},
     Key{"overflow", k_word, "drop-head|reject-publish|reject-publish-dlx", "cq", true},
     Key{"queue-leader-locator", k_word, "client-local|balanced|random|least-leaders", "cqs"},

@@ -39,6 +39,7 @@ constexpr std::array k_spans{
     Span{"ha-sync-mode", k_oldest, {{3, 11}, 10}, {{3, 13}}},
     Span{"initial-cluster-size", {{3, 9}}},
     Span{"max-age", {{3, 9}}},
+    Span{"member-placement-tag", {{4, 4}}, {{4, 4}}},
     Span{"overflow", k_oldest, {{3, 12}}},
     Span{"queue-leader-locator", {{3, 9}}},
     Span{"queue-master-locator", k_oldest, {{3, 11}}, {{4, 2}}}, // operators: not yet in 3.10.8
