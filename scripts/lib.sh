@@ -41,6 +41,11 @@ readonly -a RMQHA_LIVE_PACKAGES=(
 # shellcheck disable=SC2034
 readonly -a RMQHA_BROKER_VERSIONS=(3.8 3.10 3.12 3.13 4.0 4.1 4.2 4.3)
 
+# The series of the RabbitMQ in the directory RMQHA_SERVER, such as 4.4; nothing if there is none.
+supplied_series() {
+    [ -z "${RMQHA_SERVER-}" ] || compgen -G "$RMQHA_SERVER/plugins/rabbit-[0-9]*" | sed -E 's/.*rabbit-([0-9]+[.][0-9]+).*/\1/;q'
+}
+
 say() { printf '%s: %s\n' "${0##*/}" "$*" >&2; }
 die() {
     say "error: $*"

@@ -16,8 +16,8 @@ class Installation:
         self.home = path  # as the broker sees it
         self.plugins = pathlib.Path(self.root + path) / "plugins"
         self.version = next(self.plugins.glob("rabbit-*")).name.removeprefix("rabbit-").removesuffix(".ez")
-        # Conda-forge keeps Erlang beside the server.
-        self.path = f"{path}/sbin:{path}/../../bin:/usr/sbin:/usr/bin:/bin"
+        # Where `cluster up` looks for Erlang too.
+        self.path = f"{path}/sbin:{path}/../erlang/bin:/usr/sbin:/usr/bin:/bin"
 
     def command(self, argv, directory, environment=None):
         """The command line that runs `argv` where this broker lives, with `directory` in sight."""
