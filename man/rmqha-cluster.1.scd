@@ -614,6 +614,12 @@ The codes of its findings:
 *UPGRADE-MESSAGE-SIZE*
 	The default for the largest message, or MQTT packet, falls to 16 MiB.
 
+*UPGRADE-CHANNEL-MAX*
+	A connection has more than 256 channels, the default limit from 4.4.1 on.
+
+*UPGRADE-OAUTH*
+	From 4.4 on, the answer of an OpenID provider is checked more strictly.
+
 *UPGRADE-NACKS*, *UPGRADE-CONSUMER-TIMEOUT*, *UPGRADE-LENGTH-BYTES*
 	From 4.3 on, basic.nack does not count towards a delivery limit; only quorum queues have a consumer timeout, which
 	cancels the consumer; and their max-length-bytes also counts properties.

@@ -12,8 +12,9 @@ rmqha - run highly available RabbitMQ clusters: connect, publish, consume, monit
 
 *rmqha* is for people who run RabbitMQ clusters: by hand in a shell, from cron as a health check, and in
 scripts. It works when the cluster does not: with a node down, a network partition, an alarm, or a broker that
-accepts connections and never answers. It supports RabbitMQ 3.8 to 4.3. It treats a newer release as 4.3; a command that
-changes something says so once, when the management API reports one.
+accepts connections and never answers. It supports RabbitMQ 3.8 to 4.4. It treats a newer release as 4.4; a command that
+changes something says so once, when the management API reports one. Those that work on the nodes' hosts use RabbitMQ's
+internals, and so also warn of a patch release that is newer than rmqha.
 
 Results go to standard output, everything else to standard error. Queries finish within their deadline, and
 report what they could not find out as unknown.
@@ -635,7 +636,7 @@ _unknown-target_
 	The target's limits could not be read.
 
 _unreadable-messages_
-	Some messages cannot be read, and are left out of the dump.
+	Some messages cannot be read, and are left out of a dump, a move or a site switch.
 
 _unroutable-messages_
 	What is published to a classic queue while its node is down would be dropped unnoticed. *consume --exchange*:

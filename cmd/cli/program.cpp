@@ -263,7 +263,9 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
         for (auto const& place : ignored) {
             console->warn(place + " is ignored: a file cannot agree to a loss; give the option on the command line");
         }
-        session::ReleaseWatch watch(environment.network, *console);
+        using Step = session::ReleaseWatch::Step;
+        session::ReleaseWatch watch(environment.network, *console,
+                                    has(command.traits.needs, Need::hosts) ? Step::patch : Step::series);
         bool const changes = command.traits.effect != Effect::reads;
         Environment const watched{environment.stop, environment.clock, changes ? watch : environment.network,
                                   environment.streams, environment.confirm};

@@ -125,7 +125,7 @@ TEST_CASE("the support of series is known by their two numbers")
     CHECK(release::support_of("3.13.0-rc.1").ends == sys_days(2024y / September / 17));
     CHECK(release::support_of("4.1.8").ends == sys_days(2026y / January / 31));
     CHECK(release::support_of("4.2.0").ends == sys_days(2026y / July / 31));
-    CHECK(release::support_of("4.3.6").ends == sys_days(2026y / November / 30));
+    CHECK(release::support_of("4.3.6").ends == sys_days(2027y / January / 31));
     CHECK(release::support_of("3.10.8").series == "3.10");
     CHECK(release::support_of("4.10.1").series == "4.10");
     CHECK_FALSE(release::support_of("4.10.1").ends);

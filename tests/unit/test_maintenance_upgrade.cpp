@@ -4,6 +4,7 @@
 #include "support/catch.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <tuple>
 
 using namespace rmqha;
@@ -378,6 +379,44 @@ TEST_CASE("a plugin from elsewhere is not known to work until the user vouches f
     CHECK(upgrade_of(facts, version("3.13")).verdict == Verdict::unknown);
 }
 
+TEST_CASE("4.4 is one step from 4.2 and from 4.3, and allows fewer channels", "[maintenance]")
+{
+    auto facts = upgrade_facts(GENERATE("4.2.9", "4.3.9"), {4, 4});
+    facts.erlang = "28.5";
+    auto const codes = [&](char const* to) {
+        auto const upgrade = upgrade_of(facts, version(to));
+        REQUIRE(upgrade.steps.size() == 1);
+        return upgrade.steps.at(0).findings | std::views::transform(&audit::Finding::code) |
+               std::ranges::to<std::set<std::string>>();
+    };
+    CHECK_FALSE(codes("4.4").contains("UPGRADE-ERLANG"));
+    CHECK(upgrade_of(facts, version("4.4")).verdict == Verdict::yes);
+
+    auto& channels = std::get<std::vector<management::ChannelPrefetch>>(facts.channels);
+    for (int number = 1; number <= 257; ++number) {
+        CHECK((number < 257 || !codes("4.4").contains("UPGRADE-CHANNEL-MAX")));
+        channels.push_back({"a:1 -> b:2 (" + std::to_string(number) + ")", 0U});
+    }
+    CHECK(codes("4.4").contains("UPGRADE-CHANNEL-MAX"));
+    CHECK_FALSE(codes("4.4.0").contains("UPGRADE-CHANNEL-MAX"));
+    facts.configs = std::vector<NodeConfig>{
+        {"r1@h1", {{"f", "channel_max", "2047"}, {"f", "auth_oauth2.issuer", "https://example.org"}}}};
+    CHECK_FALSE(codes("4.4").contains("UPGRADE-CHANNEL-MAX"));
+    CHECK(codes("4.4").contains("UPGRADE-OAUTH"));
+}
+
+TEST_CASE("a patch can bring a newer Erlang, and a behaviour to two series at once", "[maintenance]")
+{
+    auto const facts = upgrade_facts("4.2.9", {4, 3});
+    CHECK(upgrade_of(facts, version("4.3.5")).steps.at(0).erlang == "27");
+    CHECK(upgrade_of(facts, version("4.3.6")).steps.at(0).erlang == "27 to 28");
+    CHECK(upgrade_of(facts, version("4.3")).steps.at(0).erlang == "27 to 29");
+    for (auto const& [name, closes] : std::map<std::string, bool>{
+             {"4.3.8", false}, {"4.3.9", true}, {"4.4.1", false}, {"4.4.2", true}, {"4.5.0", true}}) {
+        CHECK(release::has(name, release::Feature::closes_on_permission) == closes);
+    }
+}
+
 TEST_CASE("what changes without being in the way is a warning", "[maintenance]")
 {
     auto facts = upgrade_facts("3.13.7", {4, 0});
@@ -403,7 +442,7 @@ TEST_CASE("what changes without being in the way is a warning", "[maintenance]")
 
 TEST_CASE("a release that rmqha does not know is not known to be safe", "[maintenance]")
 {
-    auto facts = upgrade_facts("4.3.6", {4, 3});
+    auto facts = upgrade_facts("4.4.2", {4, 4});
     CHECK(upgrade_of(facts, version("9.4")).verdict == Verdict::unknown);
     CHECK(upgrade_of(facts, version("9.4"), {"9.4"}).verdict == Verdict::yes);
     std::get<std::vector<management::FeatureFlag>>(facts.flags).push_back({"rabbitmq_4.3.0", "disabled", "stable"});

@@ -283,7 +283,7 @@ TEST_CASE("extra_bcc takes the place of the taps, on tested releases only", "[si
     CHECK(std::ranges::count(plan.links, site::Stage::tap, &site::LinkChange::stage) == 0);
     CHECK(std::ranges::count(plan.links, site::Stage::mark, &site::LinkChange::stage) == 2);
     CHECK(plan.obstacles.empty());
-    CHECK(site::plan_of(record, site_with("east", k_bound_queue), site_with("west", "", "4.4.0")).obstacles.size() ==
+    CHECK(site::plan_of(record, site_with("east", k_bound_queue), site_with("west", "", "9.0.0")).obstacles.size() ==
           1);
 }
 

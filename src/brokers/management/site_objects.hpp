@@ -33,6 +33,6 @@ inline std::string inlet_exchange(std::string const& queue)
 /// option, and both end when the queue is deleted.
 inline constexpr std::string_view k_extra_bcc_mark = "extra_bcc ";
 /// The releases on which extra_bcc was tested.
-inline constexpr std::array<std::string_view, 4> k_extra_bcc_series{"3.13", "4.1", "4.2", "4.3"};
+inline constexpr std::array<std::string_view, 5> k_extra_bcc_series{"3.13", "4.1", "4.2", "4.3", "4.4"};
 
 } // namespace rmqha::management

@@ -1,6 +1,7 @@
 #include "session/release_watch.hpp"
 
 #include "output/console.hpp"
+#include "release/catalog.hpp"
 #include "release/releases.hpp"
 
 #include <fmt/format.h>
@@ -48,10 +49,13 @@ void ReleaseWatch::check(std::string_view answer)
     answer.remove_prefix(answer.find('"', key + k_key.size()) + 1);
     auto const reported = answer.substr(0, answer.find('"'));
     auto const newest = release::releases().back().series;
-    if (auto const version = release::parse_version(reported); version && version->series > newest) {
+    auto const version = release::parse_version(reported);
+    auto const known = version ? release::Catalog::of({std::min(version->series, newest)}) : std::nullopt;
+    bool const is_newer_patch = m_step == Step::patch && known && *version > known->version();
+    if (version && (version->series > newest || is_newer_patch)) {
         std::call_once(m_warned, [&] {
             m_console.warn(fmt::format("RabbitMQ {} is newer than this rmqha, which treats it as {}; check the result",
-                                       reported, to_string(newest)));
+                                       reported, is_newer_patch ? to_string(known->version()) : to_string(newest)));
         });
     }
 }

@@ -13,8 +13,14 @@ namespace rmqha::session {
 /// Warns once if a management API reports a release that is newer than rmqha knows. Sends no request of its own.
 class ReleaseWatch final : public Network {
 public:
+    /// The broker's internals can change with any patch, but its interfaces only with a series.
+    enum class Step { series, patch };
+
     /// Both must outlive it, and it must outlive its transports.
-    ReleaseWatch(Network& network, output::Console& console) : m_network(network), m_console(console) {}
+    ReleaseWatch(Network& network, output::Console& console, Step step)
+        : m_network(network), m_console(console), m_step(step)
+    {
+    }
 
     std::unique_ptr<http::Transport> make_transport() override;
     client::Dial make_dial(config::Settings const& settings, base::Credentials const& credentials,
@@ -29,6 +35,7 @@ private:
 
     Network& m_network;
     output::Console& m_console;
+    Step m_step;
     std::once_flag m_warned;
 };
 

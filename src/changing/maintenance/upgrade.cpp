@@ -91,6 +91,12 @@ struct ErlangRange {
 ErlangRange erlang_for(release::Release const& release, release::Catalog const& catalog)
 {
     ErlangRange range{release.erlang_first, release.erlang_last, std::string(release.erlang)};
+    for (auto const [major, patch] : release.newer_erlang) {
+        if (catalog.version().patch >= patch) {
+            range.last = major;
+            range.text = fmt::format("{} to {}", range.first, major);
+        }
+    }
     for (auto const oldest : catalog.all(release::Item::erlang)) {
         if (auto const major = base::parse_integer(oldest, range.first + 1, range.last)) {
             range.first = static_cast<int>(*major);

@@ -14,8 +14,9 @@ namespace rmqha::setup {
 namespace {
 
 /// Whole numbers for which there is no policy key.
-constexpr auto k_counted_arguments = std::to_array<char const*>(
-    {"x-max-priority", "x-quorum-initial-group-size", "x-quorum-target-group-size", "x-initial-cluster-size"});
+constexpr auto k_counted_arguments =
+    std::to_array<char const*>({"x-max-priority", "x-quorum-initial-group-size", "x-quorum-target-group-size",
+                                "x-initial-cluster-size", "x-stream-initial-offset"});
 constexpr auto* k_single_active = "x-single-active-consumer";
 
 } // namespace
@@ -41,7 +42,7 @@ nlohmann::json queue_argument(std::string const& name, nlohmann::json const& val
 std::vector<std::string> known_arguments()
 {
     std::vector<std::string> names(k_counted_arguments.begin(), k_counted_arguments.end());
-    names.insert(names.end(), {k_single_active, "x-queue-type"});
+    names.insert(names.end(), {k_single_active, "x-queue-type", "x-name-prefix"});
     for (auto const& key : policy::keys()) {
         names.push_back(fmt::format("x-{}", key.name));
     }

@@ -15,8 +15,9 @@ bool has(Version const& version, Feature feature)
             break;
         }
         for (auto const& added : release.adds) {
-            bool const reached = release.series < series || version.patch.value_or(0) >= added.patch;
-            found = found || (added.feature == feature && reached);
+            if (added.feature == feature) {
+                found = release.series < series || version.patch.value_or(0) >= added.patch;
+            }
         }
         found = found && !std::ranges::contains(release.removes, feature);
     }

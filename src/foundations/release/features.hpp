@@ -38,6 +38,7 @@ enum class Feature {
     wal_keeps_consumed,          ///< the write-ahead log keeps consumed messages in memory until it is full
     quorum_queue_wal_settings,   ///< the log is set by quorum_queue.wal_*, and raft.wal_* is ignored
     delayed_retries,             ///< quorum queues can withhold messages that were given back
+    scheduled_messages,          ///< they withhold a published message until its x-opt-delivery-time
     uncounted_nacks,             ///< basic.nack does not count towards a delivery limit
     ignores_published_x_death,   ///< the x-death header of a published message does not count towards a cycle
     strict_classic_arguments,    ///< classic queues refuse x-queue-version 1 and x-consumer-timeout
@@ -48,6 +49,10 @@ enum class Feature {
     disconnected_consumer_grace,  ///< quorum queues wait for a node that is gone before they requeue its messages
     global_prefetch_per_consumer, ///< quorum queues apply a channel's prefetch limit to each consumer
     timeouts_in_quorum_queues,    ///< only they have a consumer timeout, which cancels the consumer
+    // Connections
+    small_default_channel_max, ///< k_small_channel_max, not 2047
+    closes_on_permission,      ///< any change of a user's permissions closes its connections in that vhost
+    strict_openid_discovery,   ///< the issuer must match, and its endpoints must use HTTPS
     // Messages
     small_default_mqtt_packet, ///< 16 MiB, not 256 MiB
     transient_amqp10_default,  ///< an AMQP 1.0 message without a header section is not durable
@@ -70,6 +75,7 @@ enum class Feature {
 };
 
 inline constexpr int k_default_delivery_limit = 20;
+inline constexpr std::size_t k_small_channel_max = 256;
 inline constexpr unsigned k_large_minimum_frame = 8192; ///< bytes
 
 /// Versions before the first in the table count as that one, those after the last as the last.

@@ -22,7 +22,12 @@ struct RemovedSetting {
 
 struct AddedFeature {
     Feature feature{};
-    int patch = 0; ///< the first of the series that has it
+    int patch = 0; ///< the first of the series that has it; one that came to two series at once is listed in both
+};
+
+struct NewerErlang {
+    int major = 0;
+    int patch = 0; ///< the first of the series that supports it
 };
 
 /// A release series: how it differs from the one before, and what an upgrade to it requires.
@@ -35,6 +40,7 @@ struct Release {
     std::string_view erlang;   ///< "26.2 to 27"
     int erlang_first = 0;      ///< the same as major versions
     int erlang_last = 0;
+    std::vector<NewerErlang> newer_erlang; ///< the oldest first
     std::vector<RemovedSetting> settings;
 };
 

@@ -21,16 +21,10 @@ using management::PolicyKind;
 
 /// Queue arguments besides those that are also policy keys. Some client libraries still set x-ha-policy, which
 /// brokers ignore, as they do the notes on the spare queue of a migration.
-constexpr std::array<std::string_view, 10> k_other_arguments{"x-rmqha-arguments",
-                                                             "x-rmqha-classic",
-                                                             "x-queue-type",
-                                                             "x-max-priority",
-                                                             "x-single-active-consumer",
-                                                             "x-quorum-initial-group-size",
-                                                             "x-internal-purpose",
-                                                             "x-ha-policy",
-                                                             "x-ha-policy-params",
-                                                             "x-quorum-target-group-size"};
+constexpr std::array<std::string_view, 12> k_other_arguments{
+    "x-rmqha-arguments",  "x-name-prefix",  "x-stream-initial-offset",  "x-rmqha-classic",
+    "x-queue-type",       "x-max-priority", "x-single-active-consumer", "x-quorum-initial-group-size",
+    "x-internal-purpose", "x-ha-policy",    "x-ha-policy-params",       "x-quorum-target-group-size"};
 constexpr std::array<std::string_view, 3> k_federation_keys{"federation-upstream", "federation-upstream-set",
                                                             "federation-upstream-pattern"};
 constexpr std::array<std::string_view, 4> k_exchange_types{"direct", "fanout", "topic", "headers"};

@@ -122,10 +122,10 @@ def test_an_absent_field_destroys_nothing(cluster, name, tmp_path, monkeypatch):
     assert not destroyed, "\n".join(map(str, destroyed.items()))
 
 
-def as_4_4(path, answer):
+def as_a_later_release(path, answer):
     for _, item in places_in(answer):
         if "rabbitmq_version" in item:
-            item["rabbitmq_version"] = "4.4.0"
+            item["rabbitmq_version"] = "9.0.0"
         if path.startswith("/api/users") and "password_hash" in item:
             item["has_password"] = bool(item.pop("password_hash"))
 
@@ -133,8 +133,8 @@ def as_4_4(path, answer):
 @pytest.mark.main
 def test_hashes_that_only_the_definitions_have_are_kept_and_audited(cluster):
     build(cluster)
-    with Front(Vhost(cluster, "a"), as_4_4) as front:
-        assert front.rmqha(COMMANDS["tags"]).flat.count("RabbitMQ 4.4.0 is newer than this rmqha") == 1
+    with Front(Vhost(cluster, "a"), as_a_later_release) as front:
+        assert front.rmqha(COMMANDS["tags"]).flat.count("RabbitMQ 9.0.0 is newer than this rmqha") == 1
         assert cluster.api("GET", f"users/{USER}")["password_hash"] == HASH
         for line in ("monitor audit", "cluster secure --check"):
             findings = front.rmqha.json(line, exits=1)["findings"]
