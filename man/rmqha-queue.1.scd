@@ -267,7 +267,7 @@ has _verdict_ (flowing, idle, stopped, unknown), _stops\_at_, _reason_, _next_, 
 Deletes queues with all their messages; asks first.
 
 Before asking, *delete* and *purge* count the messages. For *delete*, the count includes unacknowledged messages; for
-both, those that wait for a delayed retry or for a dead-letter queue. Quorum queues and streams report some of these
+both, those that wait for a delayed retry, a delivery time or a dead-letter queue. Quorum queues and streams report some of these
 only every 5 seconds, so rmqha may wait that long. The prompt says if a count is a lower bound, or not known. After
 your answer each queue is counted again. It is left alone if it has more messages than you agreed to, or if that count
 fails. *--yes* agrees to any number.
@@ -666,10 +666,12 @@ complete.
 *A queue in use has no point in time.* Messages that consumers hold or take are not in the file, nor are those that
 arrive after the start; see *ACCOUNT*. A stream is read up to the end that it had at the start.
 
-Some messages cannot be read: those that wait for a delayed retry or for a dead-letter queue, and compressed batches in
-a stream. rmqha compares what it has read with the broker's count, says how many the file lacks (in JSON:
+Some messages cannot be read: those that wait for a delayed retry, for their delivery time (_x-opt-delivery-time_) or for a
+dead-letter queue, and compressed batches in a stream. rmqha compares what it has read with the broker's count, says how many the file lacks (in JSON:
 _unreadable_), and exits with 3 unless you add *--accept unreadable-messages*. So do *move* and *copy* if they leave
-delayed messages behind.
+delayed messages behind. From RabbitMQ 4.3 on, any quorum queue can withhold messages, and reports them only every 5
+seconds. So a dump, move, copy or selective purge of one takes up to 6 seconds, however small it is, unless *--count* ends it. So do
+*delete --if-empty* and *status --wait empty*. *inspect* does not wait.
 
 The broker also counts the offsets that consumers store in a stream. They are neither dumped nor copied. To tell them
 from compressed batches, rmqha reads the stream again over the stream protocol, at the same hosts and with the same

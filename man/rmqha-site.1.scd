@@ -224,8 +224,9 @@ Makes *--standby* the active site. A planned switch loses nothing:
 
 - It checks for drift, alarms at the standby, queues that are down, and clients that it cannot fence. Then it asks.
 - It _fences_ the old site: it revokes the applications' permissions, and closes their connections.
-- It moves the messages of all queues that outlive their clients, covered or not, as *queue move* does. If the new site runs 4.3, only durable
-  queues are moved.
+- It moves the messages of all queues that outlive their clients, covered or not, as *queue move* does. If the new site runs 4.3 or later, only durable
+  queues are moved. Scheduled and delayed messages cannot be moved before they are due. If that is more than a minute away, the
+  switch is refused; *--accept unreadable-messages* leaves them at the old site.
 - It grants the permissions at the new site, and runs *--hook*.
 - It moves what did not fit into a queue before, checks that the old site is empty, and discards the old copies.
 
@@ -300,7 +301,7 @@ standby is back.
 RabbitMQ has an internal option that passes every message of a queue on to a second queue, however it was routed. With
 *--extra-bcc*, rmqha points it at the buffer, in place of the bindings. That covers applications that cannot be changed.
 
-It is no public interface. rmqha allows it on RabbitMQ 3.13, 4.1, 4.2 and 4.3, and tries it on a scratch queue first. It lasts through
+It is no public interface. rmqha allows it on RabbitMQ 3.13 and 4.1 to 4.4, and tries it on a scratch queue first. It lasts through
 restarts, a rolling upgrade from 3.13 to 4.2, and the change to Khepri; *cluster upgrade-check* mentions it. Only *rabbitmqctl eval* can
 set it, so *plan*, *setup* and *remove* need the host of a node at each site: see the runner options in *rmqha*(1). *status*, *run* and
 *switch* do not.

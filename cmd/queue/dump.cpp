@@ -95,6 +95,7 @@ base::ExitCode dump_queue(Context& context, DumpOptions const& options)
     reading.selection = transfer::Selection(options.where.conditions);
     reading.accepted = context.accepted();
     reading.preview = context.dry_run();
+    reading.complete_as_of = context.clock.now();
     check_dump_file(context, options);
     transfer::Scan scan(context, reading);
     if (context.dry_run()) {

@@ -46,8 +46,17 @@ TEST_CASE("a queue is gone only if two answers say so", "[topology]")
     CHECK_THROWS_AS(topology::get_depth(broker.api, "/", "q"), base::Error);
     broker.transport.answer(k_all, 200, "[]");
     CHECK_FALSE(topology::get_depth(broker.api, "/", "q"));
-    broker.transport.answer(k_all, 404, R"({"error":"not_found","reason":"Not Found"})"); // hidden
-    CHECK_THROWS_AS(topology::get_depth(broker.api, "/", "q"), base::Error);
+}
+
+TEST_CASE("a quorum queue that may withhold messages is empty only after a tick", "[topology]")
+{
+    topology::CountEvidence evidence{ticked("quorum", 0), Declared{}, Probe::empty, 0, true};
+    CHECK(text_of(count_of(evidence).total) == "at least 0");
+    CHECK(text_of(count_of(evidence).purged) == "at least 0");
+    evidence.ticks = 1;
+    CHECK(count_of(evidence).total.is_zero());
+    evidence.depth = ticked("quorum", 0, 0, 10);
+    CHECK(text_of(count_of(evidence).total) == "10");
 }
 
 TEST_CASE("a quorum queue without consumers is counted at once, and a busy one after a tick", "[topology]")

@@ -55,7 +55,8 @@ queues::RemovalOutcome outcome_of(Emptied const& one)
 }
 
 /// Without a saver the messages are dropped.
-Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, SavedRemoval const& order)
+Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, SavedRemoval const& order,
+                   base::TimePoint started)
 {
     Emptied result{.doomed = one, .problem = saving_obstacle(one, order.removal)};
     if (!result.problem.empty() || removing_scan(one, order).count == std::uint64_t{0}) {
@@ -64,6 +65,9 @@ Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, S
     std::optional<transfer::Scan> scan;
     try {
         auto options = removing_scan(one, order);
+        if (order.removal.purge) { // a deletion counts again anyway
+            options.complete_as_of = started;
+        }
         if (options.count) { // the count before the question has warned of that
             options.accepted.insert({transfer::Browsing::k_key, transfer::Browsing::k_delay_key});
         }
@@ -171,7 +175,8 @@ std::string why_not_deleted(session::Session& session, topology::Counter& counte
     auto const& queue = one.doomed.queue;
     bool const is_stream = queue.type == "stream";
     auto const count = counter.count(
-        queue.vhost, queue.name, {.wait = topology::CountOptions::Wait::for_exact, .since = one.time, .probes = true});
+        queue.vhost, queue.name,
+        {.wait = topology::CountOptions::Wait::for_exact, .since = one.time, .probes = true, .sees_withheld = true});
     if (is_stream && transfer::Scan(session, removing_scan(one.doomed, order)).has_from(one.next_offset)) {
         return "it has messages that arrived after the others were saved; stop its publishers first";
     }
@@ -251,8 +256,8 @@ void remove_saving(session::Session& session, std::vector<Doomed> const& chosen,
                                          dumpfile::part_of(order.file).string()));
     }
     std::vector<Emptied> to_delete;
-    for (auto const& one : chosen) {
-        auto emptied = empty_into(session, &saver, one, order);
+    for (auto const started = session.clock.now(); auto const& one : chosen) {
+        auto emptied = empty_into(session, &saver, one, order, started);
         if (order.removal.purge || !emptied.problem.empty()) {
             outcomes.push_back(outcome_of(emptied));
         } else {
@@ -287,8 +292,8 @@ void remove_saving(session::Session& session, std::vector<Doomed> const& chosen,
 void purge_selected(session::Session& session, std::vector<Doomed> const& chosen, SavedRemoval const& order,
                     std::vector<queues::RemovalOutcome>& outcomes)
 {
-    for (auto const& one : chosen) {
-        outcomes.push_back(outcome_of(empty_into(session, nullptr, one, order)));
+    for (auto const started = session.clock.now(); auto const& one : chosen) {
+        outcomes.push_back(outcome_of(empty_into(session, nullptr, one, order, started)));
     }
 }
 

@@ -12,6 +12,7 @@
 #include "migration/requests.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
+#include "release/features.hpp"
 #include "topology/binding_arguments.hpp"
 #include "topology/collect.hpp"
 #include "topology/dead_letters.hpp"
@@ -233,11 +234,17 @@ bool BrokerVhost::remove_unused(std::string const& queue, base::TimePoint since)
     }
     bool const is_classic = found->type == "classic";
     bool const is_spare = original_of(*found).has_value();
-    // No client consumes from a spare queue. What one holds of another quorum queue shows only at its next tick.
-    auto const settled = since + (is_classic || is_spare ? k_in_flight_time : k_tick_time);
+    // What a client holds of a quorum queue, or what that withholds, shows only at its next tick. No client consumes
+    // from a spare queue.
+    bool const holds_none = is_spare && !release::has(m_workload.version, release::Feature::scheduled_messages);
+    auto const settled = since + (is_classic || holds_none ? k_in_flight_time : k_tick_time);
     session.clock.sleep_until(settled, session.stop);
     if (is_classic || !m_counter.is_listed_as_empty(queue, settled)) {
-        if (auto const rest = m_counter.count(queue, since); !rest.is_empty || (rest.consumers > 0 && !is_spare)) {
+        auto const rest = m_counter.count(queue, since);
+        if (is_spare && rest.withheld > 0 && rest.ready == 0) {
+            throw withheld_error(queue, rest.withheld, base::ExitCode::partial);
+        }
+        if (!rest.is_empty || (rest.consumers > 0 && !is_spare)) {
             return false;
         }
     }

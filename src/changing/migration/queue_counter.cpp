@@ -5,6 +5,7 @@
 #include "migration/facts.hpp"
 #include "migration/requests.hpp"
 #include "output/console.hpp"
+#include "transfer/withheld.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -12,6 +13,13 @@
 #include <utility>
 
 namespace rmqha::migration {
+
+base::Error withheld_error(std::string const& queue, std::uint64_t messages, base::ExitCode code)
+{
+    return {code, fmt::format("{} has {}", queue_title(queue), transfer::withheld_text(messages)),
+            "Nothing is lost, but they cannot be moved yet. `rmqha queue why` shows what they wait for. Run the same "
+            "command again when they are ready."};
+}
 
 QueueCounter::QueueCounter(session::Session& session, SessionFor session_for)
     : m_session(session), m_session_for(std::move(session_for)), m_vhost(session.settings().vhost)
@@ -55,7 +63,8 @@ Contents QueueCounter::count(std::string const& queue, std::optional<base::TimeP
                           "Check it with `rmqha queue status`, then run the same command again.");
     }
     return {.ready = ready,
-            .held = count.unacknowledged.lower_bound() + count.withheld.lower_bound(),
+            .held = count.unacknowledged.lower_bound(),
+            .withheld = count.withheld.lower_bound(),
             .consumers = *count.consumers,
             .is_empty = count.total.is_zero()};
 }
@@ -66,7 +75,7 @@ void QueueCounter::wait_until_unused(std::string const& queue)
     constexpr base::milliseconds k_disconnect_time{2'000};
     auto const started = m_session.clock.now();
     bool announced = false;
-    for (auto now = count(queue, {}); now.consumers > 0 || now.held > 0; now = count(queue, {})) {
+    for (auto now = count(queue, {}); now.consumers + now.held + now.withheld > 0; now = count(queue, {})) {
         auto const waited = m_session.clock.now() - started;
         if (now.consumers > 0 && waited >= k_disconnect_time) {
             throw base::Error(base::ExitCode::no,
@@ -74,7 +83,11 @@ void QueueCounter::wait_until_unused(std::string const& queue)
                               "The messages that they work on would be lost. Stop them, and start them again "
                               "afterwards; or use --to-vhost.");
         }
-        auto const held = base::counted(now.held, "unacknowledged message");
+        auto const held =
+            now.held > 0 ? base::counted(now.held, "unacknowledged message") : transfer::withheld_text(now.withheld);
+        if (waited >= k_acknowledgement_time && now.held == 0) {
+            throw withheld_error(queue, now.withheld, base::ExitCode::no);
+        }
         if (waited >= k_acknowledgement_time) {
             auto const holders = read_holders(api_of(m_session).get(fmt::format(
                 "/api/vhosts/{}/channels?columns=name,user,messages_unacknowledged", base::percent_encoded(m_vhost))));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/error.hpp"
 #include "migration/depth_list.hpp"
 
 #include <functional>
@@ -11,10 +12,14 @@ namespace rmqha::migration {
 /// What a queue holds, and who uses it.
 struct Contents {
     std::uint64_t ready = 0;
-    std::uint64_t held = 0; ///< delivered and not acknowledged, or withheld: see topology::QueueCount
+    std::uint64_t held = 0;     ///< delivered and not acknowledged
+    std::uint64_t withheld = 0; ///< see topology::QueueCount
     std::uint64_t consumers = 0;
     bool is_empty = false; ///< for certain
 };
+
+/// For a queue that cannot be deleted, because it withholds so many messages.
+base::Error withheld_error(std::string const& queue, std::uint64_t messages, base::ExitCode code);
 
 /// Counts the messages and consumers of the queues in a session's vhost. Thread-safe.
 class QueueCounter {

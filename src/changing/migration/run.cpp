@@ -7,9 +7,11 @@
 #include "migration/broker_vhost.hpp"
 #include "migration/own_messages.hpp"
 #include "output/console.hpp"
+#include "release/features.hpp"
 #include "session/lock.hpp"
 #include "transfer/expiry_guard.hpp"
 #include "transfer/queue_facts.hpp"
+#include "transfer/withheld.hpp"
 
 #include <fmt/format.h>
 
@@ -45,6 +47,9 @@ std::string rest_text(std::string const& queue, Contents const& contents)
     }
     if (contents.held > 0) {
         parts.push_back(base::counted(contents.held, "unacknowledged message"));
+    }
+    if (contents.withheld > 0) {
+        parts.push_back(transfer::withheld_text(contents.withheld));
     }
     return fmt::format("queue \"{}\" still has {}", queue, fmt::join(parts, " and "));
 }
@@ -317,6 +322,9 @@ bool Run::drain(Direction const& direction, std::vector<std::string> queues)
         m_source.console.warn(fmt::format(R"({} in vhost "{}" will still arrive in the abandoned queues if they )"
                                           "expire or are rejected: run the same command again once they are gone",
                                           waiting_text(waiting), direction.from.settings().vhost));
+    }
+    if (direction.skips_missing && release::has(direction.plan.workload.version, release::Feature::delayed_retries)) {
+        from.pause(topology::k_tick_time); // these are quorum queues, and their next tick shows what they withhold
     }
     each(all, Order::any,
          [&, moved = from.now()](Draining& one) { one.rest = from.counter().contents(one.queue, moved); });

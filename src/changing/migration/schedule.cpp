@@ -48,7 +48,8 @@ Workload workload_of(Facts const& facts)
                       .connection_room = facts.connection_room,
                       .round_trip = facts.round_trip,
                       .nodes = facts.nodes,
-                      .default_exchange_used = facts.default_exchange_used};
+                      .default_exchange_used = facts.default_exchange_used,
+                      .version = facts.source.version};
     std::map<std::string, std::string> owners; // of a queue: itself, or the one that it is the spare queue of
     for (auto const& queue : facts.source.queues) {
         auto const& owner = owners[queue.name] = original_of(queue).value_or(queue.name);

@@ -26,6 +26,7 @@ struct Workload {
     base::Duration round_trip{};
     std::size_t nodes = 1;
     base::Told<bool> default_exchange_used{}; ///< as in the facts
+    std::string version{};                    ///< of the broker
 };
 
 Workload workload_of(Facts const& facts);

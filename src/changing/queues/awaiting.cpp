@@ -137,6 +137,7 @@ private:
             return false;
         }
         m_options = {.since = m_session.clock.now(),
+                     .sees_withheld = true,
                      .declares =
                          std::ranges::all_of(m_watched, [this](auto const& name) { return may_declare(name); })};
         m_was_empty = false;

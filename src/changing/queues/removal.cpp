@@ -232,7 +232,8 @@ RemovalOutcome remove_agreed(session::Management& api, topology::Counter& counte
                                      {.wait = topology::CountOptions::Wait::for_exact,
                                       .needed = removal.doomed(),
                                       .since = consent.time,
-                                      .probes = true});
+                                      .probes = true,
+                                      .sees_withheld = true});
     doomed.messages = count.*removal.doomed();
     doomed.queue.messages_unacknowledged = count.unacknowledged;
     if (agreed && doomed.messages.number > agreed) {

@@ -33,7 +33,7 @@ std::optional<Explanation> why_failing(QueuePath const& path)
     if (!recent || queue.traffic.consumed().recent > 0 || !queue.counts_consumers()) {
         return std::nullopt;
     }
-    bool const all_wait = queue.delayed > 0 && queue.ready == 0;
+    bool const all_wait = queue.retries() > 0 && queue.ready == 0;
     if (!all_wait && (recent->failed == 0 || queue.traffic.delivered.rate == 0)) {
         return std::nullopt;
     }
@@ -84,6 +84,14 @@ Explanation why_waiting(QueuePath const& path)
 {
     auto const& queue = path.queue;
     auto const& traffic = queue.traffic;
+    if (queue.is_scheduled && queue.delayed == queue.length()) {
+        auto const first = queue.next_due > path.facts.time
+                               ? "; the first is due in " + flow::span_text(*queue.next_due - path.facts.time)
+                               : "";
+        return {.verdict = Verdict::idle,
+                .reason = fmt::format("it holds {} (x-opt-delivery-time){}",
+                                      base::counted(queue.delayed, "scheduled message"), first)};
+    }
     auto const wait = path.facts.wait_of(queue.key);
     if (wait.delays) {
         return {.reason = "it is a delay queue: messages wait until their own TTL ends, and are then dead-lettered",

@@ -212,7 +212,8 @@ std::optional<std::string> StepRunner::objection_to(Step& deletion)
     }
     auto const agreed = m_deleted.contains(object.id) ? 0 : *deletion.agreed_messages; // else it is a new one
     auto const count = count_messages(
-        m_counter, object.id, {.wait = topology::CountOptions::Wait::for_exact, .since = m_agreed_at, .probes = true});
+        m_counter, object.id,
+        {.wait = topology::CountOptions::Wait::for_exact, .since = m_agreed_at, .probes = true, .sees_withheld = true});
     if (count.number > agreed) {
         return fmt::format("not deleted, because it now holds {}, and you agreed to {}",
                            base::counted(*count.number, "message"), base::format_count(agreed));

@@ -6,6 +6,7 @@
 #include "site/fence.hpp"
 #include "topology/message_count.hpp"
 #include "transfer/move.hpp"
+#include "transfer/scan.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -17,12 +18,20 @@ constexpr auto k_poll_interval = std::chrono::milliseconds(500);
 
 struct Remainder {
     std::uint64_t messages = 0;
+    std::uint64_t withheld = 0;  ///< of those
     std::vector<Place> places{}; ///< not known to be empty
     bool is_current = true;      ///< else a tick old
 
     base::Error error() const
     {
         auto const& first = places.front();
+        if (messages > 0 && messages == withheld) {
+            return {base::ExitCode::partial,
+                    fmt::format("{} still has {}, such as in {}", first.site->title(),
+                                transfer::withheld_text(withheld), queue_title(first.vhost, first.queue)),
+                    fmt::format("Run the same command again when they are ready, or leave them there with --accept {}.",
+                                transfer::Scan::k_unreadable_key)};
+        }
         return {base::ExitCode::partial,
                 fmt::format("{}: {} {}", first.site->title(), queue_title(first.vhost, first.queue),
                             messages > 0 ? "is not empty" : "does not report its length"),
@@ -30,7 +39,9 @@ struct Remainder {
     }
 };
 
-Remainder remainder_of(std::vector<Place> const& places)
+enum class Withheld { counted, left };
+
+Remainder remainder_of(std::vector<Place> const& places, Withheld withheld = Withheld::counted)
 {
     Remainder remainder;
     std::map<std::pair<Site*, std::string>, Readings> vhosts;
@@ -47,8 +58,9 @@ Remainder remainder_of(std::vector<Place> const& places)
             continue;
         }
         remainder.is_current = remainder.is_current && reading->second.is_current;
-        if (reading->second.total > 0) {
+        if (reading->second.total > (withheld == Withheld::left ? reading->second.withheld() : 0)) {
             remainder.messages += reading->second.total;
+            remainder.withheld += reading->second.withheld();
             remainder.places.push_back(place);
         }
     }
@@ -207,7 +219,8 @@ void Drain::finish(std::vector<Route> const& routes)
     }
     for (Countdown countdown(m_source.session().clock);; pause(m_source.session(), k_poll_interval)) {
         bool const was_quiet = countdown.has_been_quiet();
-        auto const remainder = remainder_of(places);
+        auto const remainder = remainder_of(
+            places, m_accepted.contains(transfer::Scan::k_unreadable_key) ? Withheld::left : Withheld::counted);
         auto const result = pass(routes);
         if (result.found > 0 || result.obstacle) {
             countdown.saw_work();

@@ -5,6 +5,7 @@
 #include "site/plan.hpp"
 #include "site/switch_steps.hpp"
 #include "topology/counter.hpp"
+#include "transfer/scan.hpp"
 
 #include <algorithm>
 
@@ -43,6 +44,21 @@ std::vector<QueueCoverage> queues_to_move(SiteFacts const& from, SiteFacts const
     return queues;
 }
 
+/// The switch waits for messages that are due soon.
+void require_due(Handover const& handover, QueueCoverage const& queue, std::uint64_t withheld)
+{
+    constexpr auto k_soon = std::chrono::minutes(1);
+    auto const soon =
+        std::chrono::floor<base::milliseconds>(handover.from.session().clock.wall() + k_soon).time_since_epoch();
+    if (!handover.options.accepted.contains(transfer::Scan::k_unreadable_key) &&
+        get_statistics(handover.from, queue.vhost)[queue.name].last_due > static_cast<std::uint64_t>(soon.count())) {
+        refuse(fmt::format("{} has {}, and not all are due within a minute", queue_title(queue.vhost, queue.name),
+                           base::counted(withheld, "scheduled or delayed message")),
+               fmt::format("They cannot be moved before they are due. To leave them at {}, add --accept {}.",
+                           handover.from.title(), transfer::Scan::k_unreadable_key));
+    }
+}
+
 /// Returns how many messages are to be moved.
 std::uint64_t check_queues(Handover const& handover, Plan const& plan)
 {
@@ -58,10 +74,14 @@ std::uint64_t check_queues(Handover const& handover, Plan const& plan)
     }
     std::uint64_t messages = 0;
     for (auto const& queue : queues_to_move(plan.active, plan.standby, plan.record)) {
-        auto const total = total_of(plan.active.vhosts.at(queue.vhost).readings, queue.name);
+        auto const& readings = plan.active.vhosts.at(queue.vhost).readings;
+        auto const total = total_of(readings, queue.name);
         std::string const key(to_string(queue.gap));
         if (queue.movable) {
             messages += total.value_or(0);
+            if (auto const withheld = total ? readings.at(queue.name).withheld() : 0; withheld > 0) {
+                require_due(handover, queue, withheld);
+            }
         } else if ((total != 0U || queue.gap == Gap::stream) && !handover.options.accepted.contains(key)) {
             refuse(
                 fmt::format("the messages of {} cannot be moved: {}", queue_title(queue.vhost, queue.name), queue.note),

@@ -82,12 +82,13 @@ std::map<std::string, Statistics> get_statistics(Site& site, std::string const& 
         queues[management::text(queue, "name")] = {.reductions = management::number(queue, "reductions"),
                                                    .has_counters = !counters.empty(),
                                                    .redeliveries = management::number(counters, "redeliver"),
-                                                   .published = management::number(counters, "publish")};
+                                                   .published = management::number(counters, "publish"),
+                                                   .last_due = management::number(queue, "last_delayed_at")};
     };
     bool const failed =
         management::for_each_item(
             site.api().get("/api/queues/" + encoded +
-                           "?columns=name,reductions,message_stats.redeliver,message_stats.publish"),
+                           "?columns=name,reductions,last_delayed_at,message_stats.redeliver,message_stats.publish"),
             add_queue) ||
         management::for_each_item(site.api().get("/api/consumers/" + encoded), [&](nlohmann::json const& consumer) {
             add_consumer(consumer, queues[management::text(management::object_in(consumer, "queue"), "name")]);

@@ -20,6 +20,8 @@ struct Reading {
     std::uint64_t total = 0;
     bool is_current = false;
     std::string leader{};
+
+    std::uint64_t withheld() const { return total - ready - unacknowledged; }
 };
 
 /// By queue. One that is down, has no leader or does not answer is missing.
@@ -38,7 +40,8 @@ struct Statistics {
     bool has_counters = false;                 ///< false until its first message, and with rates_mode = none
     base::Told<std::uint64_t> redeliveries{};  ///< not reported until a channel has delivered from it
     base::Told<std::uint64_t> published{};
-    std::set<std::string> consumers{}; ///< their channels and tags
+    base::Told<std::uint64_t> last_due{}; ///< of the messages that it withholds: milliseconds since the epoch
+    std::set<std::string> consumers{};    ///< their channels and tags
     bool only_channels = true; ///< no consumer uses a protocol without channels, to which the next two may not apply
     std::optional<base::milliseconds> consumer_timeout{};
     bool has_own_timeouts = false; ///< a consumer has x-consumer-timeout

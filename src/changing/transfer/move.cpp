@@ -97,7 +97,7 @@ void Move::Run::check_source()
                   .leaves_unreadable = accepts(Scan::k_unreadable_key)};
     if (m_order.stands_alone && !m_order.preview && !m_source.is_stream()) {
         warn_of_spare(m_here, m_source);
-        auto const count = last_count(m_here, m_source);
+        auto const& count = m_withheld.emplace(m_here, m_source, m_here.clock.now()).before();
         m_evidence.held = held_by_others(m_here, m_source, count, !m_order.follow && !m_order.count);
         m_evidence.unreadable = count.withheld.lower_bound();
     }

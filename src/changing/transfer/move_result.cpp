@@ -70,15 +70,18 @@ void Move::Run::settle()
     account.unknown = std::max(account.unknown, m_report.missing);
 }
 
-/// The tick that showed them may have been from before they became ready.
 void Move::Run::count_withheld()
 {
+    if (!m_withheld || has_stopped() || m_report.tally.done == m_order.count) {
+        return;
+    }
+    m_evidence.unreadable = m_withheld->count().lower_bound();
     settle();
-    if (m_report.account.unreadable > 0 && m_report.account.remaining == 0 && !m_source.is_stream()) {
-        m_here.clock.sleep_until(m_here.clock.now() + topology::k_tick_time, m_here.stop);
-        if (auto const now = last_count(m_here, m_source).withheld) {
+    if (m_report.account.unreadable > 0 && m_report.account.remaining == 0) { // they may have been moved since
+        if (auto const now = m_withheld->count_again()) {
             m_evidence.unreadable = *now;
         }
+        count_source();
     }
 }
 

@@ -8,6 +8,7 @@
 #include "transfer/move.hpp"
 #include "transfer/pump.hpp"
 #include "transfer/room.hpp"
+#include "transfer/withheld.hpp"
 
 namespace rmqha::transfer {
 
@@ -89,6 +90,7 @@ private:
     bool m_target_consumed = false;              ///< so its length says nothing
     std::vector<std::uint64_t> m_published;      ///< fingerprints, to verify
     std::map<std::string, bool> m_origins;       ///< whether each exists
+    std::optional<Withheld> m_withheld;          ///< of the source, unless a caller counts what stays
     topology::Evidence m_evidence;
     MoveReport m_report;
 };

@@ -67,14 +67,11 @@ void Scan::run(Visitor const& visitor, std::optional<StreamProgress> earlier)
     if (m_facts.is_stream()) {
         read_stream(visitor, earlier.value_or(StreamProgress{}));
     } else {
-        if (m_facts.delays_retries) { // the last tick may not have them, and the next will have those that were read
-            m_session.clock.sleep_until(started + topology::k_tick_time, m_session.stop);
-        }
-        auto const count = last_count(m_session, m_facts);
-        warn_if_in_use(count);
+        Withheld const withheld(m_session, m_facts, m_options.complete_as_of);
+        warn_if_in_use(withheld.before());
         warn_of_spare(m_session, m_facts);
         read_queue(visitor);
-        count_withheld(count, started);
+        count_withheld(withheld);
     }
     m_report.elapsed = m_session.clock.now() - started;
     settle();
@@ -100,11 +97,6 @@ void Scan::settle()
     }
 }
 
-std::string withheld_text(std::uint64_t messages)
-{
-    return base::counted(messages, "message") + " waiting for a delayed retry or for a dead-letter queue";
-}
-
 std::string undelivered_text(std::uint64_t messages, bool may_be_offsets)
 {
     return fmt::format("{} that AMQP 0-9-1 does not deliver (compressed batches{})", base::counted(messages, "message"),
@@ -117,20 +109,14 @@ std::string Scan::unreadable_text() const
                                : withheld_text(m_report.unreadable);
 }
 
-/// The last tick may be from before they became ready.
-void Scan::count_withheld(topology::QueueCount const& before, base::TimePoint started)
+void Scan::count_withheld(Withheld const& counter)
 {
-    auto withheld = before.withheld;
-    if (withheld > 0U && !m_facts.delays_retries) {
-        m_session.clock.sleep_until(started + topology::k_tick_time, m_session.stop);
-        auto const now = last_count(m_session, m_facts).withheld;
-        withheld = now ? now : withheld;
-    }
+    auto const withheld = m_report.tally.selected == m_options.count ? counter.before().withheld : counter.count();
     m_report.unreadable = withheld.lower_bound();
     if (!withheld && release::has(m_facts.version, release::Feature::delayed_retries)) {
-        m_session.console.warn(fmt::format(
-            "queue \"{}\": it is not known whether messages wait for a delayed retry; rmqha cannot read those",
-            m_options.queue));
+        m_session.console.warn(fmt::format("queue \"{}\": it is not known whether messages wait for a delayed retry or "
+                                           "a delivery time; rmqha cannot read those",
+                                           m_options.queue));
     }
 }
 

@@ -6,6 +6,7 @@
 #include "transfer/browsing.hpp"
 #include "transfer/safety_copy.hpp"
 #include "transfer/scan_handler.hpp"
+#include "transfer/withheld.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -24,6 +25,7 @@ struct ScanOptions {
     std::set<std::string> accepted{};     ///< keys of differences
     std::string origin_header{};          ///< see origin_of()
     bool preview = false;                 ///< it will not run: send the broker nothing but questions
+    std::optional<base::TimePoint> complete_as_of{}; ///< see Withheld
 
     /// A purge of all messages is of the ready ones by definition.
     bool wants_held() const { return gives_back(); }
@@ -47,7 +49,6 @@ struct ScanReport {
 };
 
 /// What a number of unreadable messages are, in words.
-std::string withheld_text(std::uint64_t messages);
 std::string undelivered_text(std::uint64_t messages, bool may_be_offsets);
 
 /// Where an earlier scan of a stream has stopped.
@@ -93,7 +94,7 @@ private:
     void read_queue(Visitor const& visitor);
     void read_ready(Visitor const& visitor, std::uint64_t ready);
     void warn_if_in_use(topology::QueueCount const& count);
-    void count_withheld(topology::QueueCount const& before, base::TimePoint started);
+    void count_withheld(Withheld const& counter);
     void settle();
     void record_returns();
     void await_return();

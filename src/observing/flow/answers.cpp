@@ -192,6 +192,10 @@ Answer<Queue> read_queue_details(http::Result const& result, Queue listed)
             listed.unacknowledged = *unacknowledged;
             listed.delayed = count_in(body, "messages_delayed");
             listed.dead_letters = count_in(body, "messages_dlx");
+            listed.is_scheduled = text(body, "delayed_retry") == "disabled";
+        }
+        if (auto const due = number(body, "next_delayed_at"); due > 0U && *due / 1000 < k_year_2100) {
+            listed.next_due = Time(base::milliseconds(*due));
         }
         if (auto const stamp = number(body, "head_message_timestamp"); stamp > 0U && *stamp < k_year_2100) {
             listed.head_timestamp = Time(std::chrono::seconds(*stamp));

@@ -125,7 +125,7 @@ std::optional<Problem> failing_consumers(Queue const& queue, Evidence const& evi
     if (!failed || !balance) {
         return std::nullopt;
     }
-    auto const fate = queue.delayed > 0      ? base::counted(queue.delayed, "message") + " wait for a delayed retry"
+    auto const fate = queue.retries() > 0    ? base::counted(queue.delayed, "message") + " wait for a delayed retry"
                       : balance->dropped > 0 ? losses_text(*balance, queue)
                       : balance->dead_lettered > 0 ? dead_letters_text(*balance, queue)
                       : failed->redelivered > 0    ? "the same messages are delivered again"
@@ -182,7 +182,7 @@ std::vector<Note> notes_of(Evidence const& evidence, std::vector<Problem> const&
             notes.push_back({.queue = key, .text = fmt::format("{}, {}", window_text(*balance), text)});
         } else if (balance->piled_up > 0 && !may_hold_scheduled(queue)) {
             notes.push_back({.queue = key, .text = holding_text(*balance, queue)});
-        } else if (queue.delayed > 0 && queue.traffic.consumed().recent == 0) {
+        } else if (queue.retries() > 0 && queue.traffic.consumed().recent == 0) {
             notes.push_back(
                 {.queue = key,
                  .text = base::counted(queue.delayed, "message") + " failed, and wait for a delayed retry"});

@@ -35,7 +35,9 @@ std::string window_text(Balance const& balance)
 
 std::string withheld_text(Queue const& queue)
 {
-    return (queue.delayed > 0 ? fmt::format(", {} delayed", format_count(queue.delayed)) : "") +
+    return (queue.delayed > 0
+                ? fmt::format(", {} {}", format_count(queue.delayed), queue.is_scheduled ? "scheduled" : "delayed")
+                : "") +
            (queue.dead_letters > 0 ? ", " + base::counted(queue.dead_letters, "dead letter") : "");
 }
 

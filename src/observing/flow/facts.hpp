@@ -83,7 +83,9 @@ struct Queue {
     Traffic traffic{};
     std::vector<Consumer> consumers{};
     bool is_counted = true;         ///< false before its first statistics, and while it is down
-    std::uint64_t delayed = 0;      ///< for a retry
+    std::uint64_t delayed = 0;      ///< for a retry, or until their delivery time
+    bool is_scheduled = false;      ///< only the latter: the queue delays no retries
+    base::Told<Time> next_due{};    ///< of the delayed
     std::uint64_t dead_letters = 0; ///< that their target has not confirmed
     bool needs_balance = false;     ///< then its samples reach further back
     bool serves_nobody = false;     ///< by its own count, whichever consumers are still listed
@@ -97,6 +99,7 @@ struct Queue {
     {
         return std::ranges::none_of(consumers, [](Consumer const& one) { return one.channel.empty(); });
     }
+    std::uint64_t retries() const { return is_scheduled ? 0 : delayed; }
     std::uint64_t length() const { return ready + unacknowledged + delayed + dead_letters; }
 };
 

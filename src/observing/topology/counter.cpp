@@ -2,6 +2,7 @@
 
 #include "base/poll.hpp"
 #include "output/console.hpp"
+#include "release/features.hpp"
 #include "topology/collect.hpp"
 
 #include <algorithm>
@@ -89,6 +90,7 @@ QueueCount Counter::complete(std::string const& queue, CountEvidence evidence, C
     } catch (base::Error const& error) { // the next tick has to do
         m_session.console.detail(error.what());
     }
+    evidence.may_withhold = options.sees_withheld && release::has(m_amqp.version(), release::Feature::delayed_retries);
     auto const& declared = evidence.declared;
     if (auto& depth = evidence.depth;
         depth.type == "stream" && declared && !depth.total) { // the API has no totals of streams

@@ -20,6 +20,9 @@ struct CountOptions {
     std::optional<base::TimePoint> since{};         ///< the moment that the count is about; nothing: now
     /// Before a deletion: believe a quorum queue that says it is empty only if basic.get finds nothing.
     bool probes = false;
+    /// Before a queue is deleted or called empty: from RabbitMQ 4.3 on, the count of a quorum queue is exact only after
+    /// a tick, which shows what it has just begun to withhold. Otherwise such messages count as not yet arrived.
+    bool sees_withheld = false;
     /// A passive declaration has current figures; but it needs a permission, and renews the time of x-expires.
     bool declares = true;
     /// Only the list of the whole vhost shows that a quorum queue is empty. Without it, that count is not exact.

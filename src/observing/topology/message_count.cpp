@@ -12,7 +12,7 @@ Count operator+(Count const& left, Count const& right)
 QueueCount count_of(CountEvidence const& evidence)
 {
     using Probe = CountEvidence::Probe;
-    auto const& [depth, declared, probe, ticks] = evidence;
+    auto const& [depth, declared, probe, ticks, may_withhold] = evidence;
     bool const is_classic = depth.type == "classic";
     bool const is_stream = depth.type == "stream";
     bool const is_complete = depth.ready && depth.unacknowledged && depth.total && !depth.is_down();
@@ -43,12 +43,14 @@ QueueCount count_of(CountEvidence const& evidence)
     bool const is_at_rest =
         is_unused && !count.is_behind && depth.type == "quorum" && (has_answered || probe == Probe::not_wanted);
     bool const is_alive = has_answered || listed > 0 || depth.state == "running";
-    bool const is_current = is_complete && is_alive && (is_at_rest || ticks >= (count.is_behind ? 2 : 1));
+    bool const has_withheld = !may_withhold || depth.type != "quorum" || ticks > 0;
+    bool const is_current =
+        is_complete && is_alive && ((is_at_rest && has_withheld) || ticks >= (count.is_behind ? 2 : 1));
     if (!has_answered && listed + ready_now == 0 && (!depth.total || depth.is_down())) {
         return count;
     }
     count.ready = {has_answered ? ready_now : std::max(ready, ready_now), has_answered || is_current};
-    count.purged = {*count.ready.number + withheld, count.ready.exact && count.withheld};
+    count.purged = {*count.ready.number + withheld, count.ready.exact && count.withheld && has_withheld};
     count.total = {std::max(is_at_rest ? 0 : listed, ready_now + unacknowledged + withheld), is_current};
     return count;
 }

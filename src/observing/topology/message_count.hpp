@@ -52,6 +52,8 @@ struct CountEvidence {
     std::optional<Declared> declared{};
     Probe probe = Probe::not_wanted;
     int ticks = 0; ///< whole k_tick_time between the moment that the count is about and these answers
+    /// A quorum queue may have begun to withhold messages since its last tick. Nothing else shows those.
+    bool may_withhold = false;
 };
 
 /// The messages of one queue. An exact count misses none that was there at the moment that it is about, and still is.
@@ -60,7 +62,8 @@ struct [[nodiscard]] QueueCount {
     Count purged{}; ///< what a purge drops: the ready and the withheld
     Count total{};
     base::Told<std::uint64_t> unacknowledged{};
-    /// Delayed retries and dead letters that wait for their target, as of the last tick. No consumer gets them.
+    /// Scheduled messages, delayed retries and dead letters that wait for their target, as of the last tick. No
+    /// consumer gets them.
     base::Told<std::uint64_t> withheld{};
     base::Told<std::uint64_t> consumers{};
     bool is_behind = false; ///< the last tick is known to be out of date
