@@ -46,7 +46,7 @@ std::vector<http::Result> FakeTransport::perform(std::vector<http::Request> cons
         }
         results.push_back(found != m_answers.end()
                               ? found->second
-                              : http::Response{404, R"({"error":"Object Not Found","reason":"Not Found"})", {}});
+                              : http::Response{404, R"({"error":"not_found","reason":"Not Found"})", {}});
     }
     return results;
 }

@@ -28,7 +28,7 @@ http::Response reply(int status, json const& body)
 
 http::Response not_found()
 {
-    return reply(404, {{"error", "Object Not Found"}, {"reason", "Not Found"}});
+    return reply(404, {{"error", "not_found"}, {"reason", "Not Found"}});
 }
 
 /// Applies `change` to an object, or to each object of a list.

@@ -370,6 +370,7 @@ rabbitmq_detailed_queue_messages{vhost="emptied",queue="q"} 0
 rabbitmq_detailed_queue_messages{vhost="deleted",queue="q"} 0
 )");
     transport.answer("/api/policies/emptied", 200, "[]");
+    transport.answer(path::k_vhosts, 200, R"([{"name":"/"},{"name":"prod"},{"name":"emptied"}])");
     SECTION("up to RabbitMQ 4.2.8 and 4.3.2")
     {
         transport.answer("/api/policies/prod", 401, R"({"error":"not_authorised","reason":"Access refused."})");

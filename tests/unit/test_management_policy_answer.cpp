@@ -56,7 +56,7 @@ TEST_CASE("no queue of a name is an answer, not a problem")
     CHECK_FALSE(got(management::read_policy_queue(none)));
     CHECK(got(management::read_policy_queue(answered(R"({"vhost":"/","name":"a","type":"quorum"})")))->type ==
           "quorum");
-    auto const hidden = answered(R"({"error":"not_found","reason":"Not Found"})", 404);
+    auto const hidden = answered(R"({"error":"not_authorised","reason":"Access refused."})", 401);
     REQUIRE(management::problem_of(management::read_policy_queue(hidden)) != nullptr);
     CHECK(management::problem_of(management::read_policy_queue(hidden))->kind == management::Problem::Kind::permission);
 }

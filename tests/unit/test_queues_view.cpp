@@ -41,7 +41,7 @@ TEST_CASE("queues that the user may not see are not called absent")
         return test::error_of([&] { queues::chosen_queues(context, view, choice); }).code();
     };
     queues::Choice const orders{.names = {"orders"}, .pattern = {}};
-    CHECK(code_for(orders) == base::ExitCode::no);
+    CHECK(code_for(orders) == base::ExitCode::denied); // such a user is not told whether a vhost exists
     auto const built_in = management::names_path("exchanges", "/", "amq.direct");
     network.http.answer(built_in, 401,
                         R"({"error":"not_authorised","reason":"User not authorised to access virtual host"})");

@@ -18,8 +18,8 @@ struct Problem {
         unreachable,   ///< no HTTP answer: refused, connection lost
         silent,        ///< connected or not, nothing came in time
         credentials,   ///< user or password refused (401 not_authorized)
-        permission,    ///< known user that lacks a tag or permission (401 not_authorised; 404 not_found)
-        not_supported, ///< this broker does not have it (any other 404)
+        permission,    ///< known user that lacks a tag or permission (401 not_authorised)
+        not_supported, ///< this broker does not have it (404; see vhost_access.hpp)
         failed,        ///< the broker answered with an error
         unreadable,    ///< an answer that is not what the API promises
     };

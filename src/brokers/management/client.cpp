@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "management/answer.hpp"
 #include "management/problem.hpp"
+#include "management/vhost_access.hpp"
 
 #include <fmt/format.h>
 
@@ -200,16 +201,28 @@ http::Result Client::get(std::string const& path, base::TimePoint deadline)
     if (auto denial = denial_of(m_user, path)) {
         return std::move(*denial);
     }
+    return checked(read(path, deadline), path, deadline);
+}
+
+http::Result Client::read(std::string const& path, base::TimePoint deadline)
+{
     return perform([&](config::Node const& node) { return management::get(node, m_access, path); }, Repeat::when_lost,
                    deadline);
+}
+
+http::Result Client::checked(http::Result result, std::string const& path, base::TimePoint deadline)
+{
+    return missing_or_forbidden(std::move(result), path, m_user,
+                                [&](auto const& other) { return read(other, deadline); });
 }
 
 http::Result Client::write(Write const& wanted, base::TimePoint deadline)
 {
     m_access.credentials.require_writable();
     refuse_lost_names(wanted.path);
-    return perform([&](config::Node const& node) { return management::write(node, m_access, wanted); },
-                   wanted.method == "PUT" || wanted.repeatable ? Repeat::in_time : Repeat::no, deadline);
+    return checked(perform([&](config::Node const& node) { return management::write(node, m_access, wanted); },
+                           wanted.method == "PUT" || wanted.repeatable ? Repeat::in_time : Repeat::no, deadline),
+                   wanted.path, deadline);
 }
 
 } // namespace rmqha::management

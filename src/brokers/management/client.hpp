@@ -43,6 +43,9 @@ public:
 
 private:
     config::Node const& choose(base::TimePoint deadline);
+    http::Result read(std::string const& path, base::TimePoint deadline);
+    /// See missing_or_forbidden().
+    http::Result checked(http::Result result, std::string const& path, base::TimePoint deadline);
     enum class Repeat { no, when_lost, in_time }; ///< in_time: each node has only its share of the time
     template <typename Make>
     http::Result perform(Make const& make, Repeat repeat, base::TimePoint deadline);

@@ -48,16 +48,6 @@ Problem problem_of_401(http::Result const& result, std::string const& reason)
     return {Problem::Kind::permission, reason.empty() ? "user lacks a permission" : reason};
 }
 
-/// What is not there is an "Object Not Found", or has a reason of its own. A vhost in which the user has no permission
-/// is a "not_found" from RabbitMQ 4.2.9 and 4.3.3 on (up to then a 401): it must not pass for one that is gone.
-Problem problem_of_404(std::string const& error, std::string const& reason)
-{
-    if (error == "not_found" && (reason.empty() || reason == "Not Found")) {
-        return {Problem::Kind::permission, "user has no permission in this vhost"};
-    }
-    return {Problem::Kind::not_supported, "not supported by this broker"};
-}
-
 Problem::Cause cause_in(std::string_view reason)
 {
     // A name comes before these words, and may contain them.
@@ -90,7 +80,7 @@ std::optional<Problem> problem_in(http::Result const& result, int also_fine)
                                         : Problem{Problem::Kind::credentials, response.refusal, Problem::Cause::token};
     }
     if (response.status == 404) {
-        return problem_of_404(text_of(body, "error"), reason);
+        return Problem{Problem::Kind::not_supported, "not supported by this broker"};
     }
     if (reason.contains("{badrpc,nodedown}")) { // in an Erlang stack
         return Problem{Problem::Kind::failed, "its node is down"};

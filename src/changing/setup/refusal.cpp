@@ -55,7 +55,10 @@ std::string refusal_in_words(http::Response const& response)
         return response.body.empty() ? fmt::format("HTTP status {}", response.status) : response.body;
     }
     auto const words = words_in(body.value("reason", json()));
-    if ((response.status == 404 && (words.empty() || words == "Not Found")) || response.status == 405) {
+    if (response.status == 404 && (words.empty() || words == "Not Found")) {
+        return "its vhost does not exist, or this broker does not support it";
+    }
+    if (response.status == 405) {
         return "not supported by this broker";
     }
     if (words.contains("credential_validation_failed") || words.contains("credential valid")) {

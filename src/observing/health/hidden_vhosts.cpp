@@ -2,6 +2,7 @@
 
 #include "base/encoding.hpp"
 #include "health/members.hpp"
+#include "management/vhost_access.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -20,20 +21,30 @@ management::Answer<std::set<std::string>> hidden_among(std::vector<std::string> 
     std::optional<Problem> unknown;
     std::vector<std::string> paths;
     for (auto const& vhost : vhosts) {
-        paths.push_back(management::path::k_policies + ("/" + base::percent_encoded(vhost)));
+        paths.push_back(management::access_probe(base::percent_encoded(vhost)));
     }
+    std::vector<std::string> not_found;
     asker.ask_each(paths, [&](std::size_t i, http::Result const& result) {
         auto const policies = management::read_policies(result);
         auto const* const problem = problem_of(policies);
-        if (problem == nullptr || problem->kind == Problem::Kind::not_supported) { // seen, or gone
+        if (problem == nullptr) {
             return;
         }
-        if (problem->kind == Problem::Kind::permission) {
+        if (problem->kind == Problem::Kind::not_supported) {
+            not_found.push_back(vhosts[i]);
+        } else if (problem->kind == Problem::Kind::permission) {
             hidden.insert(vhosts[i]);
         } else if (!unknown) {
             unknown = *problem;
         }
     });
+    if (!not_found.empty()) {
+        auto const listed = management::read_vhosts(asker.ask({path::k_vhosts}).front());
+        std::ranges::copy_if(not_found, std::inserter(hidden, hidden.end()), [&](std::string const& vhost) {
+            return asker.who() == nullptr ||
+                   management::may_be_hidden(*asker.who(), base::percent_encoded(vhost), listed);
+        });
+    }
     if (hidden.empty() && unknown) {
         return *unknown;
     }
