@@ -6,6 +6,7 @@
 #include "management/fields.hpp"
 #include "management/problem.hpp"
 #include "session/tags.hpp"
+#include "site/parameter_parts.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -116,7 +117,7 @@ std::optional<amqp::QueueState> Site::queue_state(std::string const& vhost, std:
     }
 }
 
-std::optional<std::string> Site::parameter(std::string const& name)
+std::optional<std::string> Site::read_parameter(std::string const& name)
 {
     constexpr auto k_timeout = std::chrono::seconds(8); // this is how a dead site is noticed
     auto& client = api();
@@ -140,13 +141,53 @@ std::optional<std::string> Site::parameter(std::string const& name)
     return base::json_text(*value);
 }
 
+std::optional<std::string> Site::parameter(std::string const& name)
+{
+    constexpr int k_most_tries = 3; // another host may replace the parts meanwhile
+    for (int tries = 0; tries < k_most_tries; ++tries) {
+        auto head = read_parameter(name);
+        auto const& parts = m_parts[name] = head ? parts_named_in(*head) : std::vector<std::string>{};
+        if (parts.empty()) {
+            return head;
+        }
+        if (auto whole = joined_parts(parts, [this](auto const& part) { return read_parameter(part); })) {
+            return whole;
+        }
+    }
+    throw base::Error(base::ExitCode::data,
+                      fmt::format(R"({}: a part of global parameter "{}" is missing)", title(), name),
+                      "Restore the global parameters from a backup of the definitions.");
+}
+
 void Site::set_parameter(std::string const& name, std::string const& json)
+{
+    auto const split = split_parameter(name, json);
+    for (auto const& [part, text] : split.parts) {
+        write_parameter(part, text);
+    }
+    write_parameter(name, split.head);
+    for (auto const& part : std::exchange(m_parts[name], parts_named_in(split.head))) {
+        if (!split.parts.contains(part)) {
+            delete_parameter(part);
+        }
+    }
+}
+
+void Site::clear_parameter(std::string const& name)
+{
+    delete_parameter(name);
+    for (auto const& part : std::exchange(m_parts[name], {})) {
+        delete_parameter(part);
+    }
+}
+
+void Site::write_parameter(std::string const& name, std::string const& json)
 {
     send({.method = "PUT", .path = parameter_path(name), .body = fmt::format(R"({{"value":{}}})", json)},
          fmt::format("global parameter \"{}\"", name));
 }
 
-void Site::clear_parameter(std::string const& name)
+void Site::delete_parameter(std::string const& name)
 {
     send({.method = "DELETE", .path = parameter_path(name), .repeatable = true},
          fmt::format("global parameter \"{}\"", name));

@@ -48,7 +48,8 @@ public:
     /// Nothing if there is no such queue. A quorum queue that cannot answer reports no messages and no consumers.
     std::optional<amqp::QueueState> queue_state(std::string const& vhost, std::string const& queue);
 
-    /// A global parameter as JSON text; nothing if it is not set.
+    /// A global parameter of any size as JSON text; nothing if it is not set. Read it before it is set or cleared, or
+    /// its old parts stay behind: see parameter_parts.hpp.
     std::optional<std::string> parameter(std::string const& name);
     void set_parameter(std::string const& name, std::string const& json);
     void clear_parameter(std::string const& name);
@@ -56,6 +57,9 @@ public:
 private:
     struct Vhost;
     Vhost& vhost_of(std::string const& name);
+    std::optional<std::string> read_parameter(std::string const& name);
+    void write_parameter(std::string const& name, std::string const& json);
+    void delete_parameter(std::string const& name);
 
     session::Session& m_parent;
     std::string m_name;
@@ -65,6 +69,7 @@ private:
     std::unique_ptr<session::OtherSession> m_session;
     std::unique_ptr<session::Management> m_api;
     std::map<std::string, std::unique_ptr<Vhost>> m_vhosts;
+    std::map<std::string, std::vector<std::string>> m_parts; ///< of each parameter, as last seen
 };
 
 /// Waits before the next poll. Throws Interrupted, and Error(timeout) once a --deadline has passed.

@@ -511,3 +511,30 @@ class TestSwitch:
         assert sorted(scene.numbers(scene.west, "orders")) == list(range(20, 50))
         scene.site("switch --yes", back=True)
         assert [scene.numbers(scene.east, queue) for queue in ("orders", "orders.before-switch")] == [[], list(range(50))]
+
+
+def test_a_record_of_any_size_is_kept_and_removed(scene):
+    names = [f"device-{number:05}" for number in range(1500)]
+    for site in (scene.east, scene.west):
+        scene.cleanup.callback(site.api, "POST", "users/bulk-delete", {"users": names})
+    scene.east.api("POST", "definitions", {
+        "users": [{"name": name, "password_hash": "", "tags": []} for name in names],
+        "permissions": [{"user": name, "vhost": VHOST, "configure": name, "write": "", "read": name} for name in names]})
+    scene.set_up()
+    scene.site("switch --yes")
+    assert len(scene.west.api("GET", f"vhosts/{VHOST}/permissions")) > len(names)
+    scene.site("remove --yes", back=True)
+    for site in (scene.east, scene.west):
+        assert not [one["name"] for one in site.api("GET", "global-parameters") if one["name"].startswith("rmqha.site")]
+
+
+def test_a_switch_leaves_scheduled_messages_only_with_consent(scene):
+    if scene.east.version < (4, 4):
+        pytest.skip("scheduled messages need RabbitMQ 4.4")
+    scene.set_up()
+    scene.publish("orders", [1], headers={"x-opt-delivery-time": int(time.time() + 3600) * 1000})
+    scene.publish("orders", [2])
+    wait_until("the statistics have it", lambda: scene.east.api("GET", f"queues/{VHOST}/orders").get("messages_delayed"))
+    scene.assert_refused("1 scheduled or delayed message", "switch --yes")
+    scene.site("switch --yes --accept unreadable-messages")
+    assert (scene.numbers(scene.west, "orders"), scene.east.lengths()["orders"]) == ([2], 1)
