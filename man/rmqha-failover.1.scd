@@ -256,8 +256,7 @@ _[Service]_.
 
 *Permissions.* The user needs permissions for the queue _rmqha.failover_ and for _amq\.default_. Rebalancing
 requires the tag _administrator_; otherwise use *--no-rebalance*. To see whether replicas have caught up, the
-user needs that tag or a permission in each vhost. During a memory or disk alarm, the controller needs the management
-API, and so the tag _management_ or a higher one.
+user needs that tag or a permission in each vhost.
 
 *Password changes.* See *PASSWORDS* in *rmqha*(1). If a controller loses its connection, and its login is then refused for 15
 seconds without any node accepting it, the controller exits with 77. Controllers connect to any node that accepts them, whatever the *--strategy*.
@@ -715,7 +714,7 @@ includes the steps of *rmqha cluster* commands and of site switches, and those o
 
 ## diagnose
 
-Finds out from the logs of the nodes what happened, why, and what to do. It reads logs of RabbitMQ 3.8 to 4.3,
+Finds out from the logs of the nodes what happened, why, and what to do. It reads logs of RabbitMQ 3.8 to 4.4,
 combines them by time, and shows
 
 - a timeline of important events with the node that logged them; similar events within a minute are combined into one
@@ -956,7 +955,8 @@ controller corrects the traffic, but does not run the hooks for that action. And
 controller acts.
 
 During a memory or disk alarm, the broker blocks publishers. The controllers then publish the token through the
-management API, which is not blocked; it still has to be confirmed and delivered back. Each controller has two AMQP
+management API. If that refuses it, as it does from RabbitMQ 4.3.8 and 4.4.1 on, they publish it as a message without a
+body, on a new connection. Either way, it still has to be confirmed and delivered back. Each controller has two AMQP
 connections, so that the one that consumes is never blocked.
 
 The active controller renews the token every few seconds. If that controller dies, or the node it is connected to

@@ -10,6 +10,7 @@ class Front:
     def __init__(self, vhost, change=lambda path, answer: None):
         front, cluster = self, vhost.cluster
         self.change = change
+        self.refuses_publishing = False  # as RabbitMQ does during an alarm, from 4.3.8 on
 
         class Handler(http.server.BaseHTTPRequestHandler):
             def log_message(self, *_):
@@ -17,11 +18,14 @@ class Front:
 
             def forward(self):
                 sent = self.rfile.read(int(self.headers["content-length"] or 0))
-                status, body = cluster.request(self.command, self.path, sent or None)
+                refused = self.command == "POST" and self.path.endswith("/publish") and front.refuses_publishing
+                status, body = (503, b"{}") if refused else cluster.request(self.command, self.path, sent or None)
                 if self.command == "GET" and status == 200:
                     answer = json.loads(body)
                     front.change(self.path.split("?")[0], answer)
                     body = json.dumps(answer).encode()
+                elif status == 404:  # from 4.3.7 on, whether it is missing or forbidden
+                    body = b'{"error":"not_found","reason":"Not Found"}'
                 self.send_response(status)
                 self.send_header("content-length", str(len(body)))
                 self.end_headers()

@@ -25,6 +25,7 @@ struct LeaderScene {
     std::uint64_t delivered = 0;
     bool has_alarm = false;
     bool may_post = true;
+    bool takes_headers = true;      ///< of a message without a body, during an alarm
     FakeChannel* channel = nullptr; ///< the one that consumes, or is about to
 
     LeaderScene()
@@ -33,20 +34,20 @@ struct LeaderScene {
             channel = call.starts_with("declare") ? &at : channel;
         };
         cluster.broker->on_publish = [this](FakeChannel& to, Sent const& sent) {
-            if (has_alarm) {
+            if (has_alarm && (!sent.body.empty() || !takes_headers)) {
                 return to.block("low on memory");
             }
             if (confirms) {
                 to.confirm(sent.tag);
             }
-            enqueue(sent.body);
+            enqueue(sent.body, sent.properties.headers);
         };
     }
 
-    void enqueue(std::string const& body)
+    void enqueue(std::string const& body, amqp::Table const& headers = {})
     {
         if (active) {
-            channel->deliver(++delivered, body);
+            channel->deliver(++delivered, body, false, headers);
         }
     }
 
@@ -195,13 +196,27 @@ TEST_CASE("during an alarm a controller joins and records through the management
     CHECK_FALSE(leadership.record(acted(leadership)));
 }
 
+TEST_CASE("where the management API refuses the token during an alarm, it goes in a header", "[failover]")
+{
+    LeaderScene scene;
+    scene.has_alarm = true;
+    scene.may_post = false;
+    auto leadership = scene.join();
+    scene.attend(leadership);
+    REQUIRE(leadership.record(acted(leadership)));
+    CHECK(leadership.token().stage("a:5672") == Stage::down);
+
+    scene.active = false;
+    CHECK_FALSE(leadership.record(acted(leadership)));
+}
+
 TEST_CASE("a controller that an alarm keeps from recording names the alarm", "[failover]")
 {
     LeaderScene scene;
     auto leadership = scene.join();
     scene.attend(leadership);
     scene.has_alarm = true;
-    scene.may_post = false;
+    scene.may_post = scene.takes_headers = false;
     CHECK_FALSE(leadership.record(acted(leadership)));
     CHECK_THAT(leadership.problem(), Catch::Contains("an alarm blocks") && Catch::Contains("lacks the tag"));
 }

@@ -68,7 +68,7 @@ Leadership::~Leadership()
 void Leadership::on_delivery(amqp::Delivery&& delivery)
 {
     // What is no token is kept from others too, and forgotten with the next one written.
-    m_held.push_back({delivery.delivery_tag, parse_token(delivery.body).value_or(Token{})});
+    m_held.push_back({delivery.delivery_tag, parse_token(token_in(delivery)).value_or(Token{})});
 }
 
 void Leadership::on_cancel(std::string const& /*consumer_tag*/)
@@ -90,6 +90,40 @@ bool Leadership::pump_until(Done const& done, base::TimePoint deadline)
     return true;
 }
 
+std::unique_ptr<amqp::Channel> Leadership::confirming_channel(base::TimePoint deadline)
+{
+    auto channel = m_connector.connect_to(m_at.node, deadline);
+    channel->select_confirms(deadline);
+    return channel;
+}
+
+Written Leadership::write(Token const& token, base::TimePoint deadline)
+{
+    auto const text = token_text(token);
+    auto written = m_writer->write(text, deadline);
+    if (written.outcome == Written::Outcome::blocked) {
+        written.outcome =
+            TokenWriter(confirming_channel(deadline), m_at.node, m_clock, m_post).write_once(text, deadline).outcome;
+    }
+    return written;
+}
+
+/// During an alarm a new token may cost a connection. Where that counts as no failed delivery, the old one is given
+/// back instead: it returns to nobody but the active consumer, with a new lease.
+void Leadership::renew()
+{
+    if (!m_writer->is_blocked() || m_held.size() != 1 || !m_at.server ||
+        !release::is_known_to_have(m_at.server->version, release::Feature::uncounted_nacks)) {
+        record(*m_token);
+        return;
+    }
+    m_at.channel->reject(std::exchange(m_held, {}).front().tag, false, true);
+    if (!pump_until([&] { return m_cancelled || !m_held.empty(); }, m_clock.now() + m_times.record) || m_cancelled) {
+        return lose("the token did not come back in time: another controller is active");
+    }
+    m_recorded = m_clock.now();
+}
+
 void Leadership::join(base::TimePoint deadline)
 {
     m_cancelled = false;
@@ -104,11 +138,9 @@ void Leadership::join(base::TimePoint deadline)
     amqp::QueueSpec spec{.name = management::k_failover_queue};
     spec.arguments = {{"x-queue-type", {"quorum"}}, {"x-single-active-consumer", {true}}};
     channel.declare_queue(spec, deadline);
-    auto writing = m_connector.connect_to(m_at.node, deadline);
-    writing->select_confirms(deadline);
-    m_writer.emplace(std::move(writing), m_at.node, m_clock, m_post);
-    if (auto const written = m_writer->write(token_text({.number = 0, .holder = m_holder, .nodes = {}}),
-                                             std::min(deadline, m_clock.now() + m_times.record));
+    m_writer.emplace(confirming_channel(deadline), m_at.node, m_clock, m_post);
+    if (auto const written =
+            write({.number = 0, .holder = m_holder, .nodes = {}}, std::min(deadline, m_clock.now() + m_times.record));
         written.outcome != Written::Outcome::confirmed) {
         throw base::Error(base::ExitCode::unavailable, problem_with(written));
     }
@@ -197,7 +229,7 @@ void Leadership::attend(base::TimePoint until)
         } else if (holds && std::ranges::any_of(m_held, [&](Held const& held) { return is_younger(held.token); })) {
             record(*m_token); // one who thought that it led wrote that, and did nothing
         } else if (holds && m_clock.now() - m_recorded >= m_times.renewal) {
-            record(*m_token);
+            renew();
         }
     } catch (amqp::Failure const& failure) {
         lose(failure);
@@ -241,8 +273,7 @@ bool Leadership::record(Token next)
         }
         next.holder = m_holder;
         auto const deadline = m_clock.now() + m_times.record;
-        if (auto const written = m_writer->write(token_text(next), deadline);
-            written.outcome != Written::Outcome::confirmed) {
+        if (auto const written = write(next, deadline); written.outcome != Written::Outcome::confirmed) {
             written.outcome == Written::Outcome::silent ? lose_touch(problem_with(written)) : lose(problem_with(written));
             return false;
         }
@@ -267,8 +298,10 @@ bool Leadership::record(Token next)
         return true;
     } catch (amqp::Failure const& failure) {
         lose(failure);
-        return false;
+    } catch (base::Error const& error) { // of a new connection
+        lose(std::string(error.what()));
     }
+    return false;
 }
 
 void Leadership::leave() noexcept

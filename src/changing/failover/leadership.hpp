@@ -74,6 +74,9 @@ private:
     void on_cancel(std::string const& consumer_tag) override;
 
     void join(base::TimePoint deadline);
+    std::unique_ptr<amqp::Channel> confirming_channel(base::TimePoint deadline);
+    Written write(Token const& token, base::TimePoint deadline);
+    void renew();
     /// Pumps until `done` says so; false at the deadline.
     template <typename Done>
     bool pump_until(Done const& done, base::TimePoint deadline);
