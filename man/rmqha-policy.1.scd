@@ -371,6 +371,8 @@ pattern = ""
 max-length-bytes = 1000000000
 ```
 
+_allow\_unknown = true_ lets a policy have keys that rmqha does not know; an export sets it where needed.
+
 JSON has the same structure. In definitions exported by RabbitMQ, the policies, operator policies and vhosts are used,
 even if the file was edited. Definitions of a single vhost are refused if *--vhost* names another one. A policy that
 names its vhost overrides one that matches that vhost through a *vhosts* pattern. Files must be UTF-8.

@@ -298,4 +298,11 @@ TEST_CASE("what is exported is read back as the same, in both forms, whatever th
     }
     policy::Exported const turned{.policies = {odd, operators}, .vhosts = {"a\"b", "z"}};
     CHECK(policy::to_toml(turned) == policy::to_toml(exported));
+
+    odd.definition = operators.definition = {{"key-of-a-plugin", "1"}};
+    policy::Exported const unknown{.policies = {operators, odd}, .vhosts = {"a\"b"}};
+    for (auto const* const path : {"x.toml", "x.json"}) {
+        auto const state = policy::parse_desired(policy::to_file(path, unknown), {.path = path});
+        CHECK(policy::changes_to(policy::expanded(state, {"a\"b"}), unknown.policies, true).empty());
+    }
 }

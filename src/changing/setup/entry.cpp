@@ -164,7 +164,9 @@ void check_word(std::string const& word, Member const& member, std::string const
         words.emplace_back(member.words.substr(at, end - at));
         at = end + 1;
     }
-    if (!std::ranges::contains(words, word)) {
+    bool const is_of_plugin =
+        member.name == "hashing_algorithm" && word.contains('_') && !base::nearest_word(word, words);
+    if (!std::ranges::contains(words, word) && !is_of_plugin) {
         throw Error(ExitCode::data,
                     fmt::format("{}: {}: \"{}\" must be one of {}", place, member.name, word, fmt::join(words, ", ")),
                     fmt::format("Choose one of these.{}", base::did_you_mean(word, words)));

@@ -61,6 +61,13 @@ void read_content(Members& members, Policy& policy, ReadOptions const& options)
     }
 }
 
+ReadOptions options_for(Members& entry, ReadOptions options)
+{
+    auto const* const allows = entry.find(k_allow_unknown);
+    options.allow_unknown = options.allow_unknown || (allows != nullptr && *allows == true);
+    return options;
+}
+
 std::string vhost_of(std::optional<std::string> const& vhost, std::string const& place, ReadOptions const& options)
 {
     if (!vhost && options.default_vhost.empty()) {
@@ -149,7 +156,7 @@ WantedPolicy read_policy(json const& object, std::string const& place, ReadOptio
         }
         wanted.policy.kind = *kind == "policy" ? wanted.policy.kind : PolicyKind::operator_policy;
     }
-    read_content(members, wanted.policy, options);
+    read_content(members, wanted.policy, options_for(members, options));
     members.refuse_others();
     if (wanted.vhosts) {
         try {
@@ -171,7 +178,7 @@ WantedPolicy read_operator_policy(json const& parameter, std::string const& plac
     static json const nothing = json::object();
     auto const* const value = outer.find("value");
     Members members(value == nullptr ? nothing : *value, place);
-    read_content(members, wanted.policy, options);
+    read_content(members, wanted.policy, options_for(outer, options));
     return wanted;
 }
 

@@ -3,6 +3,7 @@
 #include "base/json.hpp"
 #include "config/document.hpp"
 #include "management/own_queues.hpp"
+#include "policy/key.hpp"
 #include "policy/toml_text.hpp"
 
 #include <fmt/format.h>
@@ -52,6 +53,9 @@ std::string to_toml(Policy const& one)
     if (one.kind == PolicyKind::operator_policy) {
         text += "operator = true\n";
     }
+    if (has_unknown_key(one.definition)) {
+        text += fmt::format("{} = true\n", k_allow_unknown);
+    }
     text += fmt::format("pattern = {}\napply_to = {}\npriority = {}\n[policies.definition]\n", toml_value(one.pattern),
                         toml_value(one.apply_to), base::json_text(number_json(one.priority)));
     for (auto const& [key, value] : one.definition) {
@@ -85,13 +89,15 @@ ordered_json to_definitions(Exported exported)
                              {"apply-to", one.apply_to},
                              {"priority", number_json(one.priority)},
                              {"definition", definition_of(one)}};
+        auto& entry = root[one.kind == PolicyKind::policy ? "policies" : "parameters"].emplace_back();
         if (one.kind == PolicyKind::policy) {
-            ordered_json entry{{"vhost", one.vhost}, {"name", one.name}};
+            entry = {{"vhost", one.vhost}, {"name", one.name}};
             entry.update(content);
-            root["policies"].push_back(std::move(entry));
         } else {
-            root["parameters"].push_back(
-                {{"vhost", one.vhost}, {"component", "operator_policy"}, {"name", one.name}, {"value", content}});
+            entry = {{"vhost", one.vhost}, {"component", "operator_policy"}, {"name", one.name}, {"value", content}};
+        }
+        if (has_unknown_key(one.definition)) {
+            entry[k_allow_unknown] = true;
         }
     }
     return root;

@@ -47,6 +47,8 @@ std::span<Key const> keys();
 Key const* find_key(std::string_view name);
 /// Whether it has a key that is not known, as plugins have them.
 bool has_unknown_key(management::PolicyDefinition const& definition);
+/// The member that lets a policy in a file have such keys. An export sets it, since the broker has taken them.
+inline constexpr char const* k_allow_unknown = "allow_unknown";
 /// Whether it asks for dead letters at least once without what that takes: overflow reject-publish and a dead-letter
 /// exchange. The broker then does it at most once, and says so in its log only. `prefix`: "x-" for a queue's arguments.
 /// Source: rabbit_quorum_queue.erl.
