@@ -148,6 +148,10 @@ char const* action_word(setup::Action action)
 
 std::string usage_text(Change const& change)
 {
+    if (change.closes_connections) { // the broker counts a connection only after some seconds
+        return change.connections > 0U ? "closes " + counted(change.connections, "connection")
+                                       : "closes its connections";
+    }
     if (!is_deletion(change)) {
         return "";
     }
@@ -301,6 +305,8 @@ ordered_json setup_json(setup::SetupComparison const& compared, std::vector<topo
         if (is_deletion(change)) {
             one["messages"] = or_null(change.messages.number);
             one["messages_exact"] = change.messages.number && change.messages.exact;
+        }
+        if (is_deletion(change) || change.closes_connections) {
             one["connections"] = or_null(change.connections);
         }
         json["changes"].push_back(std::move(one));

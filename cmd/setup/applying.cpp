@@ -28,8 +28,8 @@ std::vector<topology::Difference> objections_of(Context& context, SetupRun const
     return topology::unaccepted(run.compared.consequences.objections, topology::Impact::change, context.accepted());
 }
 
-/// It asks if something is deleted, or messages are dropped at once. The harms are those to the clients of deleted
-/// users.
+/// It asks if something is deleted, or messages are dropped at once. The harms are those to the clients that the
+/// broker disconnects.
 ChangePlan plan_of(Context& context, setup::SetupComparison const& compared)
 {
     std::vector<std::string> parts{deletions_text(compared), policy::losses_text(compared.policies.losses)};
@@ -37,18 +37,22 @@ ChangePlan plan_of(Context& context, setup::SetupComparison const& compared)
     auto plan = plan_with_waiting(context, fmt::format("{}", fmt::join(parts, " and ")),
                                   compared.consequences.differences, compared.consequences.objections);
     std::set<std::string> users;
+    std::set<std::pair<std::string, std::optional<std::string>>> closed; // a user, in one vhost or in all
     for (auto const& change : compared.plan.changes) {
         plan.subjects.insert(title_of(subject(change)));
         if (setup::is_deletion(change) && change.before.id.kind == setup::Kind::user) {
-            users.insert(change.before.id.names.front());
+            closed.emplace(*users.insert(change.before.id.names.front()).first, std::nullopt);
+        } else if (change.closes_connections) {
+            closed.emplace(*users.insert(change.after.id.names.front()).first, change.after.id.vhost);
         }
     }
     for (auto const& change : compared.policies.changes) {
         plan.subjects.insert(policy::title_of(policy::subject(change)));
     }
     if (!users.empty()) {
-        plan.harms =
-            safety::deletions_by_closing(context, users, [&](auto const& one) { return users.contains(one.user); });
+        plan.harms = safety::deletions_by_closing(context, users, [&](auto const& one) {
+            return closed.contains({one.user, std::nullopt}) || closed.contains({one.user, one.vhost});
+        });
     }
     return plan;
 }

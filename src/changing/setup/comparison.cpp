@@ -234,7 +234,7 @@ SetupComparison compare_with_cluster(session::Session& session, session::Managem
     if (!compared.fixed_policies.empty() && (options.prune || options.prune_cluster)) {
         session.console.note(policy::fixed_policies_text(compared.fixed_policies, policy_rights(actual)));
     }
-    count_deletions(session, api, compared.plan);
+    count_deletions(session, api, compared.plan, actual.version);
     if (!compared.policies.empty()) {
         auto const& vhosts = compared.desired.policies.vhosts;
         auto const elsewhere = [&vhosts](auto const& one) { return !std::ranges::binary_search(vhosts, one.vhost); };

@@ -1,5 +1,6 @@
 #include "setup/counts.hpp"
 
+#include "release/features.hpp"
 #include "setup/state.hpp"
 
 #include <algorithm>
@@ -18,9 +19,17 @@ topology::Count count_messages(topology::Counter& counter, Identity const& id, t
     return counts && waiting.exact ? topology::total_of(*counts) + waiting : topology::Count{};
 }
 
-void count_deletions(session::Session& session, session::Management& api, Plan& plan)
+void count_deletions(session::Session& session, session::Management& api, Plan& plan, std::string const& version)
 {
-    if (std::ranges::none_of(plan.changes, is_deletion)) {
+    bool const closes = release::has(version, release::Feature::closes_on_permission);
+    for (auto& change : plan.changes) { // a user without a permission has no connection there
+        auto const kind = subject(change).kind;
+        change.closes_connections =
+            closes && !is_deletion(change) &&
+            (kind == Kind::topic_permission || (kind == Kind::permission && change.action != Action::make));
+    }
+    if (std::ranges::none_of(plan.changes,
+                             [](Change const& one) { return is_deletion(one) || one.closes_connections; })) {
         return;
     }
     topology::Counter counter(session);
@@ -33,13 +42,14 @@ void count_deletions(session::Session& session, session::Management& api, Plan& 
             change.messages = count_messages(counter, id);
         }
     }
-    auto const deletes_owner = [](Change const& one) {
-        return is_deletion(one) && (one.before.id.kind == Kind::user || one.before.id.kind == Kind::vhost);
+    auto const hits_connections = [](Change const& one) {
+        return one.closes_connections ||
+               (is_deletion(one) && (one.before.id.kind == Kind::user || one.before.id.kind == Kind::vhost));
     };
     api.allow(session, k_setup_time);
     add_usage(plan,
               get_usage(api, {.consumers = !queues.empty(),
-                              .connections = std::ranges::any_of(plan.changes, deletes_owner),
+                              .connections = std::ranges::any_of(plan.changes, hits_connections),
                               .vhost = queues.size() == 1 ? std::optional(queues.begin()->first) : std::nullopt}));
     for (auto const& entry : queues) {
         auto const& changes = entry.second;

@@ -370,6 +370,10 @@ Plan rest_of(Plan const& first, Plan left, Desired const& actual)
 void add_usage(Plan& plan, Usage const& usage)
 {
     for (auto& change : plan.changes) {
+        if (change.closes_connections && usage.by_login) {
+            auto const found = usage.by_login->find({change.after.id.vhost, change.after.id.names.front()});
+            change.connections = found == usage.by_login->end() ? 0 : found->second;
+        }
         if (!is_deletion(change)) {
             continue;
         }

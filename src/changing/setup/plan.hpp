@@ -28,6 +28,7 @@ struct Change {
     /// What goes with it, of replace and remove; nothing when not known.
     topology::Count messages{};
     std::optional<std::uint64_t> connections{}; ///< of a queue its consumers
+    bool closes_connections = false;            ///< of a permission: those of its user in its vhost
 };
 
 /// The object that it is about.
@@ -86,9 +87,10 @@ struct Usage {
     std::optional<Queues> consumers{}; ///< nothing, as of the others, when the broker did not say
     std::optional<Counts> by_vhost{};  ///< connections
     std::optional<Counts> by_user{};
+    std::optional<Queues> by_login{}; ///< by vhost and user
 };
 
-/// Says of each deletion which clients it hits.
+/// Says of each deletion, and each change that closes connections, which clients it hits.
 void add_usage(Plan& plan, Usage const& usage);
 
 } // namespace rmqha::setup

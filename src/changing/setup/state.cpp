@@ -349,13 +349,17 @@ Usage get_usage(session::Management& api, UsageQuery const& query)
     }
     Usage::Counts by_vhost;
     Usage::Counts by_user;
+    Usage::Queues by_login;
     if (query.connections &&
         !management::for_each_item(api.get(k_connections, k_patience), [&](json const& connection) {
             ++by_vhost[management::text(connection, "vhost")];
             ++by_user[management::text(connection, "user")];
+            auto& login = by_login[{management::text(connection, "vhost"), management::text(connection, "user")}];
+            login = login.value_or(0) + 1;
         })) {
         usage.by_vhost = std::move(by_vhost);
         usage.by_user = std::move(by_user);
+        usage.by_login = std::move(by_login);
     }
     return usage;
 }

@@ -309,7 +309,8 @@ Plan plan_setup(Pair& pair, SetupOptions const& options)
     add_link_losses(pair.standby(), plan.standby, plan);
     plan.changes_record =
         !pair.has_record() || pair.has_stale_record() || record_json({plan.record}) != record_json({pair.record()});
-    setup::count_deletions(pair.standby().session(), pair.standby().api(), plan.definitions.compared.plan);
+    setup::count_deletions(pair.standby().session(), pair.standby().api(), plan.definitions.compared.plan,
+                           plan.standby.state.version);
     add_live_obstacles(pair, plan, options);
     add_cautions(plan, setup::get_usage(pair.active().api()));
     if (involves_extra_bcc(pair, plan.record)) {
