@@ -36,7 +36,9 @@ Marks marks_of(amqp::PropertyList const& properties)
         marks.delivery_headers = marks.delivery_headers || is_delivery_header(name);
         marks.cc = marks.cc || name == "CC";
         marks.republished = marks.republished || topology::marks_republishing(name);
-        marks.amqp10 = marks.amqp10 || name == "x-group-id" || name.starts_with("x-opt-");
+        // Clients of AMQP 0-9-1 set a delivery time too.
+        marks.amqp10 =
+            marks.amqp10 || name == "x-group-id" || (name.starts_with("x-opt-") && name != "x-opt-delivery-time");
     });
     return marks;
 }
