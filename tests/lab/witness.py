@@ -60,6 +60,11 @@ class Broker:
             raise RuntimeError(f"{method} {path}: {status} {text!r}")
         return json.loads(text) if text and status != 404 else None
 
+    def users(self):
+        """By name, with their password hashes, which RabbitMQ 4.4 has only in its definitions."""
+        hashes = {one["name"]: one["password_hash"] for one in self.api("GET", "definitions")["users"]}
+        return {one["name"]: {**one, "password_hash": hashes[one["name"]]} for one in self.api("GET", "users")}
+
     def add_user(self, name, password, vhost, permissions=ALL_PERMISSIONS, tags=""):
         self.api("PUT", f"users/{quoted(name)}", {"password": password, "tags": tags})
         self.api("PUT", f"permissions/{quoted(vhost)}/{quoted(name)}", permissions)

@@ -59,10 +59,15 @@ struct Application : test::Migration {
     /// Takes all messages out of the queue, if there is one, and adds their bodies.
     void collect(std::string const& vhost, std::string const& name, std::set<std::string>& bodies)
     {
-        auto const answer = cluster.manage(1, "POST", "/api/queues/" + vhost + "/" + name + "/get",
-                                           R"({"count":10000,"ackmode":"ack_requeue_false","encoding":"auto"})");
-        for (auto const& message : answer.status == 200 ? json::parse(answer.body) : json::array()) {
-            bodies.insert(message.at("payload").get<std::string>());
+        auto const path = "/api/queues/" + vhost + "/" + name + "/get";
+        for (bool has_more = true; has_more;) { // from RabbitMQ 4.3.8 on, a request takes at most 1,000
+            auto const answer =
+                cluster.manage(1, "POST", path, R"({"count":1000,"ackmode":"ack_requeue_false","encoding":"auto"})");
+            auto const messages = answer.status == 200 ? json::parse(answer.body) : json::array();
+            for (auto const& message : messages) {
+                bodies.insert(message.at("payload").get<std::string>());
+            }
+            has_more = messages.size() == 1000;
         }
     }
     std::size_t count(std::string const& vhost, std::vector<std::string> const& queues)

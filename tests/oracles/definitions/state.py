@@ -49,7 +49,7 @@ def read(broker):
     for one in listed("vhosts"):
         state["vhost", one["name"]] = {"description": one["description"], "tags": tags_of(one["tags"]),
                                        **flat("limits", limits.get(one["name"]))}
-    for one in listed("users"):
+    for one in broker.users().values():
         state["user", None, one["name"]] = {"tags": tags_of(one["tags"]), "password_hash": password_of(one),
                                             **flat("limits", one.get("limits"))}
     for one in listed("exchanges"):

@@ -135,7 +135,7 @@ def test_hashes_that_only_the_definitions_have_are_kept_and_audited(cluster):
     build(cluster)
     with Front(Vhost(cluster, "a"), as_a_later_release) as front:
         assert front.rmqha(COMMANDS["tags"]).flat.count("RabbitMQ 9.0.0 is newer than this rmqha") == 1
-        assert cluster.api("GET", f"users/{USER}")["password_hash"] == HASH
+        assert cluster.users()[USER]["password_hash"] == HASH
         for line in ("monitor audit", "cluster secure --check"):
             findings = front.rmqha.json(line, exits=1)["findings"]
             assert [one["severity"] for one in findings if one["code"] == "AUDIT-DEFAULT-PASSWORD"] == ["CRITICAL"]

@@ -39,7 +39,7 @@ def test_a_bundle_has_no_secrets_and_shows_who_is_refused(cluster, vhost, progra
     with tarfile.open(tmp_path / "bundle.tar.gz") as archive:
         text = b"".join(archive.extractfile(one).read() for one in archive if one.isfile()).decode()
     assert "ssl_options.password" in text and "src-uri" in text
-    for secret in ("planted-", cluster.password, cluster.api("GET", "users/shop")["password_hash"]):
+    for secret in ("planted-", cluster.password, cluster.users()["shop"]["password_hash"]):
         assert secret not in text
     refusal, = [one for one in program.json("failover diagnose", tmp_path / "bundle.tar.gz", exits=ANY)["causes"]
                 if one["code"] == "CLIENTS-REFUSED"]

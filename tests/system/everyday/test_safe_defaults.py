@@ -55,14 +55,14 @@ def test_only_apply_runs_a_password_command(cluster, tmp_path):
 @pytest.mark.parametrize("name", ["all.toml", "all.json"])
 def test_an_export_has_no_hashes_and_changes_no_password(cluster, vhost, tmp_path, name):
     cluster.add_user("exported", "secret", vhost.name)
-    before, file = cluster.api("GET", "users/exported"), tmp_path / name
+    before, file = cluster.users()["exported"], tmp_path / name
     cluster.rmqha("setup export", file)
     assert before["password_hash"] not in file.read_text()
     cluster.rmqha("setup diff", file, cluster.context)
     cluster.rmqha("setup plan --prune-cluster", file)
     if name.endswith(".json"):
         cluster.api("POST", "definitions", json.loads(file.read_text()))
-    assert cluster.api("GET", "users/exported") == before
+    assert cluster.users()["exported"] == before
     cluster.api("DELETE", "users/exported")
     assert "a new user needs a password" in cluster.rmqha("setup apply", file, exits=3).flat
     assert cluster.api("GET", "users/exported") is None

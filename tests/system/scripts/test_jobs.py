@@ -166,13 +166,13 @@ def test_purge_a_vhost(vhost):
 
 def test_export_without_passwords(cluster, vhost):
     cluster.add_user("exported", "secret", vhost.name)
-    before = cluster.api("GET", "users/exported")
+    before = cluster.users()["exported"]
     assert before["password_hash"] in cluster.rmqha("setup export --password-hashes").out
     exported = cluster.rmqha("setup export").out
     assert exported == cluster.rmqha("setup export --no-passwords").out
     assert '"exported"' in exported and before["password_hash"] not in exported
     assert not cluster.rmqha.json("setup apply -", stdin=exported)["changed"]
-    assert cluster.api("GET", "users/exported") == before
+    assert cluster.users()["exported"] == before
 
 
 def test_clone_a_vhost(cluster, vhost, other):
