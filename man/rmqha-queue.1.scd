@@ -670,8 +670,8 @@ Some messages cannot be read: those that wait for a delayed retry, for their del
 dead-letter queue, and compressed batches in a stream. rmqha compares what it has read with the broker's count, says how many the file lacks (in JSON:
 _unreadable_), and exits with 3 unless you add *--accept unreadable-messages*. So do *move* and *copy* if they leave
 delayed messages behind. From RabbitMQ 4.3 on, any quorum queue can withhold messages, and reports them only every 5
-seconds. So a dump, move, copy or selective purge of one takes up to 6 seconds, however small it is, unless *--count* ends it. So do
-*delete --if-empty* and *status --wait empty*. *inspect* does not wait.
+seconds. So a dump, move, copy or selective purge of one first waits up to 6 seconds, unless the queue has what *--count* asks for. So do
+the counts before a deletion, and *status --wait empty*; *inspect* does not. Without the management API, the result counts as incomplete.
 
 The broker also counts the offsets that consumers store in a stream. They are neither dumped nor copied. To tell them
 from compressed batches, rmqha reads the stream again over the stream protocol, at the same hosts and with the same

@@ -181,6 +181,9 @@ std::string why_not_deleted(session::Session& session, topology::Counter& counte
         return "it has messages that arrived after the others were saved; stop its publishers first";
     }
     auto const unsaved = transfer::rest_of(count.total.lower_bound(), is_stream ? saved + one.bookkeeping : 0);
+    if (unsaved > 0 && count.withheld == unsaved && !is_stream) {
+        return "the file lacks " + transfer::withheld_text(unsaved);
+    }
     if (unsaved > 0 && !is_stream && (count.total.exact || count.problem.empty())) {
         return fmt::format("it still has {}, which the file lacks; stop its publishers and consumers first",
                            base::counted(unsaved, "message"));

@@ -29,7 +29,10 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
       m_deadline(session::deadline_after_login(here, base::milliseconds::max())),
       m_source_amqp(here, {.command = fmt::format("queue {}", m_order.verb())}),
       m_target_amqp(there, {.command = fmt::format("queue {}", m_order.verb()), .quiet = true, .unstoppable = true}),
-      m_source((m_order.preview ? inspect_queue : inspect_for_reading)(here, m_source_amqp, m_order.from)),
+      m_source(m_order.preview ? inspect_queue(here, m_source_amqp, m_order.from)
+               : m_order.stands_alone && !m_order.follow
+                   ? inspect_for_all(here, m_source_amqp, m_order.from, here.clock.now(), m_order.count)
+                   : inspect_for_reading(here, m_source_amqp, m_order.from)),
       m_browsing(m_source, mark_path(here.settings(), m_order.from)),
       m_router(there, m_target_amqp, accepts(k_temporary_relay_key) || m_order.keys == Keys::kept ? source_name() : "",
                [this] { return model(); }),
@@ -97,9 +100,13 @@ void Move::Run::check_source()
                   .leaves_unreadable = accepts(Scan::k_unreadable_key)};
     if (m_order.stands_alone && !m_order.preview && !m_source.is_stream()) {
         warn_of_spare(m_here, m_source);
-        auto const& count = m_withheld.emplace(m_here, m_source, m_here.clock.now()).before();
+        auto const count = last_count(m_here, m_source);
         m_evidence.held = held_by_others(m_here, m_source, count, !m_order.follow && !m_order.count);
         m_evidence.unreadable = count.withheld.lower_bound();
+        if (!count.withheld && may_withhold(m_source) && !m_order.follow && !m_order.count &&
+            !m_evidence.leaves_unreadable) {
+            warn_of_unknown_withheld(m_here, m_source);
+        }
     }
 }
 

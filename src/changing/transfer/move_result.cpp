@@ -70,15 +70,13 @@ void Move::Run::settle()
     account.unknown = std::max(account.unknown, m_report.missing);
 }
 
+/// They may have become ready since the tick that showed them, and been moved or not.
 void Move::Run::count_withheld()
 {
-    if (!m_withheld || has_stopped() || m_report.tally.done == m_order.count) {
-        return;
-    }
-    m_evidence.unreadable = m_withheld->count().lower_bound();
     settle();
-    if (m_report.account.unreadable > 0 && m_report.account.remaining == 0) { // they may have been moved since
-        if (auto const now = m_withheld->count_again()) {
+    if (m_report.account.unreadable > 0 && m_report.account.remaining == 0 && !m_source.is_stream() &&
+        m_evidence.removes) {
+        if (auto const now = withheld_after(m_here, m_source, m_here.clock.now())) {
             m_evidence.unreadable = *now;
         }
         count_source();

@@ -90,7 +90,6 @@ private:
     bool m_target_consumed = false;              ///< so its length says nothing
     std::vector<std::uint64_t> m_published;      ///< fingerprints, to verify
     std::map<std::string, bool> m_origins;       ///< whether each exists
-    std::optional<Withheld> m_withheld;          ///< of the source, unless a caller counts what stays
     topology::Evidence m_evidence;
     MoveReport m_report;
 };

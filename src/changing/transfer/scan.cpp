@@ -3,7 +3,6 @@
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "output/console.hpp"
-#include "release/features.hpp"
 #include "session/connection.hpp"
 #include "transfer/room.hpp"
 #include "transfer/stream_count.hpp"
@@ -28,7 +27,10 @@ Scan::Scan(session::Session& session, ScanOptions options)
       m_options(std::move(options)),
       m_deadline(session::deadline_after_login(session, base::milliseconds::max())),
       m_amqp(session, {.command = m_options.command}),
-      m_facts((m_options.preview ? inspect_queue : inspect_for_reading)(session, m_amqp, m_options.queue)),
+      m_facts(m_options.preview          ? inspect_queue(session, m_amqp, m_options.queue)
+              : m_options.complete_as_of ? inspect_for_all(session, m_amqp, m_options.queue, *m_options.complete_as_of,
+                                                           m_options.removes ? std::nullopt : m_options.count)
+                                         : inspect_for_reading(session, m_amqp, m_options.queue)),
       m_browsing(m_facts, mark_path(session.settings(), m_options.queue))
 {
     m_amqp.disconnect();
@@ -67,11 +69,14 @@ void Scan::run(Visitor const& visitor, std::optional<StreamProgress> earlier)
     if (m_facts.is_stream()) {
         read_stream(visitor, earlier.value_or(StreamProgress{}));
     } else {
-        Withheld const withheld(m_session, m_facts, m_options.complete_as_of);
-        warn_if_in_use(withheld.before());
+        if (m_facts.delays_retries && !m_options.complete_as_of) { // the next tick will also have those that were read
+            withheld_after(m_session, m_facts, started);
+        }
+        auto const count = last_count(m_session, m_facts);
+        warn_if_in_use(count);
         warn_of_spare(m_session, m_facts);
         read_queue(visitor);
-        count_withheld(withheld);
+        count_withheld(count, started);
     }
     m_report.elapsed = m_session.clock.now() - started;
     settle();
@@ -109,14 +114,17 @@ std::string Scan::unreadable_text() const
                                : withheld_text(m_report.unreadable);
 }
 
-void Scan::count_withheld(Withheld const& counter)
+void Scan::count_withheld(topology::QueueCount const& before, base::TimePoint started)
 {
-    auto const withheld = m_report.tally.selected == m_options.count ? counter.before().withheld : counter.count();
+    auto withheld = before.withheld;
+    if (withheld > 0U && !m_facts.delays_retries && !m_options.complete_as_of) { // they may have become ready since
+        auto const now = withheld_after(m_session, m_facts, started);
+        withheld = now ? now : withheld;
+    }
     m_report.unreadable = withheld.lower_bound();
-    if (!withheld && release::has(m_facts.version, release::Feature::delayed_retries)) {
-        m_session.console.warn(fmt::format("queue \"{}\": it is not known whether messages wait for a delayed retry or "
-                                           "a delivery time; rmqha cannot read those",
-                                           m_options.queue));
+    if (!withheld && may_withhold(m_facts) && m_report.tally.selected != m_options.count &&
+        !m_options.accepted.contains(k_unreadable_key)) {
+        warn_of_unknown_withheld(m_session, m_facts);
     }
 }
 

@@ -25,7 +25,7 @@ struct ScanOptions {
     std::set<std::string> accepted{};     ///< keys of differences
     std::string origin_header{};          ///< see origin_of()
     bool preview = false;                 ///< it will not run: send the broker nothing but questions
-    std::optional<base::TimePoint> complete_as_of{}; ///< see Withheld
+    std::optional<base::TimePoint> complete_as_of{}; ///< see inspect_for_all()
 
     /// A purge of all messages is of the ready ones by definition.
     bool wants_held() const { return gives_back(); }
@@ -94,7 +94,7 @@ private:
     void read_queue(Visitor const& visitor);
     void read_ready(Visitor const& visitor, std::uint64_t ready);
     void warn_if_in_use(topology::QueueCount const& count);
-    void count_withheld(Withheld const& counter);
+    void count_withheld(topology::QueueCount const& before, base::TimePoint started);
     void settle();
     void record_returns();
     void await_return();

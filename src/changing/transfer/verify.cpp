@@ -5,6 +5,7 @@
 #include "transfer/browsing.hpp"
 #include "transfer/check.hpp"
 #include "transfer/safety_copy.hpp"
+#include "transfer/withheld.hpp"
 
 #include <fmt/format.h>
 
@@ -71,6 +72,11 @@ std::optional<std::uint64_t> verify_queue(session::Session& session, Verificatio
     if (checked.missing > 0 && dropped == 0 && checked.read != options.count &&
         amqp.queue_state(options.queue).messages > checked.read) {
         return not_verified("it did not deliver all its messages in time");
+    }
+    if (checked.missing > 0 && dropped == 0 && may_withhold(facts)) {
+        if (auto const withheld = withheld_after(session, facts, session.clock.now()); withheld >= checked.missing) {
+            return not_verified(fmt::format("it has {}, which cannot be read", withheld_text(*withheld)));
+        }
     }
     return checked.missing + dropped;
 }

@@ -2,7 +2,10 @@
 
 #include "base/poll.hpp"
 #include "base/units.hpp"
+#include "output/console.hpp"
 #include "release/features.hpp"
+
+#include <fmt/format.h>
 
 namespace rmqha::transfer {
 
@@ -11,45 +14,48 @@ std::string withheld_text(std::uint64_t messages)
     return base::counted(messages, "message") + " waiting for a delayed retry, a delivery time or a dead-letter queue";
 }
 
-Withheld::Withheld(session::Session& session, QueueFacts const& facts, std::optional<base::TimePoint> since)
-    : m_session(session),
-      m_facts(facts),
-      m_since(since.value_or(session.clock.now())),
-      m_needs_tick(since && facts.behavior && facts.queue.type == "quorum" &&
-                   (facts.behavior->at_least_once || release::has(facts.version, release::Feature::delayed_retries)))
+bool may_withhold(QueueFacts const& facts)
 {
-    if (facts.delays_retries) { // a later tick will also have those that are read and given back
-        session.clock.sleep_until(m_since + topology::k_tick_time, session.stop);
+    return facts.queue.type == "quorum" && (release::has(facts.version, release::Feature::delayed_retries) ||
+                                            (facts.behavior && facts.behavior->at_least_once));
+}
+
+QueueFacts inspect_for_all(session::Session& session, session::Amqp& amqp, std::string const& name,
+                           base::TimePoint since, std::optional<std::uint64_t> enough)
+{
+    auto facts = inspect_for_reading(session, amqp, name);
+    if (facts.behavior && may_withhold(facts) && (!enough || facts.ready < *enough)) {
+        amqp.disconnect();
+        withheld_after(session, facts, since);
+        auto const state = amqp.queue_state(name);
+        facts.ready = state.messages;
+        facts.consumers = state.consumers;
     }
-    m_before = last_count(session, facts);
+    return facts;
 }
 
-base::Told<std::uint64_t> Withheld::count() const
-{
-    // The last tick may also be from before they became ready.
-    bool const waits = !m_facts.delays_retries && (m_needs_tick || m_before.withheld > 0U);
-    return waits ? after(m_before, m_since) : m_before.withheld;
-}
-
-base::Told<std::uint64_t> Withheld::count_again() const
-{
-    auto const now = m_session.clock.now();
-    return after(last_count(m_session, m_facts), now);
-}
-
-/// Figures that differ from `last` are those of a new tick.
-base::Told<std::uint64_t> Withheld::after(topology::QueueCount const& last, base::TimePoint time) const
+base::Told<std::uint64_t> withheld_after(session::Session& session, QueueFacts const& facts, base::TimePoint since)
 {
     constexpr auto k_interval = std::chrono::milliseconds(250);
-    auto const end = time + topology::k_tick_time;
+    auto const end = since + topology::k_tick_time;
+    std::optional<topology::QueueCount> first;
     topology::QueueCount now;
-    base::poll_until({m_session.clock, m_session.stop, end + k_interval, k_interval}, [&] {
-        bool const has_ticked = m_session.clock.now() >= end;
-        now = last_count(m_session, m_facts);
-        return has_ticked || (now.withheld && last.withheld &&
-                              (now.ready.number != last.ready.number || now.total.number != last.total.number));
+    base::poll_until({session.clock, session.stop, end + k_interval, k_interval}, [&] {
+        bool const has_ticked = session.clock.now() >= end;
+        now = last_count(session, facts);
+        first = first.value_or(now);
+        return has_ticked || (now.withheld && first->withheld && // other figures are those of a new tick
+                              (now.ready.number != first->ready.number || now.total.number != first->total.number));
     });
-    return now.withheld ? now.withheld : last.withheld;
+    return now.withheld;
+}
+
+void warn_of_unknown_withheld(session::Session& session, QueueFacts const& facts)
+{
+    session.console.warn_incomplete(fmt::format(
+        R"(queue "{}": it is not known whether messages wait for a delayed retry or a delivery time, because {}; )"
+        "if they can be left out, add --accept unreadable-messages",
+        facts.queue.name, facts.why_unknown.empty() ? "the management API did not count them" : facts.why_unknown));
 }
 
 } // namespace rmqha::transfer

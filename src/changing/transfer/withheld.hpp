@@ -11,28 +11,19 @@ namespace rmqha::transfer {
 /// What a number of withheld messages are, in words.
 std::string withheld_text(std::uint64_t messages);
 
-/// Counts the messages that a quorum queue keeps from its readers. Only its ticks show them.
-class Withheld {
-public:
-    /// Before the queue is read. Those that it withheld at `since` are not to be missed; without that, the last tick
-    /// will do. The session and the facts must outlive it.
-    Withheld(session::Session& session, QueueFacts const& facts, std::optional<base::TimePoint> since);
+/// Whether the queue may have begun to withhold messages since its last tick. Nothing else shows those.
+bool may_withhold(QueueFacts const& facts);
 
-    /// The last count before the queue was read.
-    topology::QueueCount const& before() const noexcept { return m_before; }
-    /// After it was read. May wait for the next tick.
-    base::Told<std::uint64_t> count() const;
-    /// As of a tick that is still to come.
-    base::Told<std::uint64_t> count_again() const;
+/// inspect_for_reading(), for a reader who must account for all that the queue held at `since`, unless it finds
+/// `enough`. It waits for a tick, so that each of those messages is either ready, or among the withheld of
+/// last_count().
+QueueFacts inspect_for_all(session::Session& session, session::Amqp& amqp, std::string const& name,
+                           base::TimePoint since, std::optional<std::uint64_t> enough);
 
-private:
-    base::Told<std::uint64_t> after(topology::QueueCount const& last, base::TimePoint time) const;
+/// Waits for the first tick after `since`, and returns what the queue withholds then.
+base::Told<std::uint64_t> withheld_after(session::Session& session, QueueFacts const& facts, base::TimePoint since);
 
-    session::Session& m_session;
-    QueueFacts const& m_facts;
-    base::TimePoint m_since;
-    bool m_needs_tick;
-    topology::QueueCount m_before;
-};
+/// For such a reader, when the management API does not tell: its result is incomplete.
+void warn_of_unknown_withheld(session::Session& session, QueueFacts const& facts);
 
 } // namespace rmqha::transfer
