@@ -1,5 +1,6 @@
 #include "migration/mover.hpp"
 
+#include "amqp/property_list.hpp"
 #include "base/units.hpp"
 #include "management/request.hpp"
 #include "migration/own_messages.hpp"
@@ -11,8 +12,39 @@
 
 namespace rmqha::migration {
 
+namespace {
+
+constexpr std::string_view k_delivery_time = "x-opt-delivery-time";
+constexpr std::string_view k_put_off_time = "x-rmqha-delivery-time";
+
+std::string with_header_renamed(std::string const& encoded, std::string_view from, std::string_view to)
+{
+    if (!encoded.contains(from)) {
+        return encoded;
+    }
+    auto properties = amqp::decoded(encoded);
+    for (auto& header : properties.headers) {
+        header.name = header.name == from ? to : header.name;
+    }
+    return amqp::encoded(properties);
+}
+
+/// A spare queue would keep a message until its delivery time, and the migration could not end before.
+std::string for_spare(std::string const& encoded)
+{
+    return with_header_renamed(encoded, k_delivery_time, k_put_off_time);
+}
+
+std::string from_spare(std::string const& encoded)
+{
+    return with_header_renamed(encoded, k_put_off_time, k_delivery_time);
+}
+
+} // namespace
+
 Pass Mover::move(session::Session& source, session::Session& target, Queues const& queues) const
 {
+    bool const fills_spare = queues.in_place && queues.to == spare_name(queues.from);
     transfer::Move move(source, target,
                         {.from = queues.from,
                          .to = queues.to,
@@ -20,8 +52,10 @@ Pass Mover::move(session::Session& source, session::Session& target, Queues cons
                          .accepted = accepted,
                          .compared = queues.compared,
                          .same_queue = queues.in_place,
-                         .keys = queues.in_place && queues.to == spare_name(queues.from) ? transfer::Keys::kept
-                                                                                         : transfer::Keys::as_needed});
+                         .keys = fills_spare ? transfer::Keys::kept : transfer::Keys::as_needed,
+                         .edit_properties = fills_spare       ? for_spare
+                                            : queues.in_place ? from_spare
+                                                              : nullptr});
     if (auto const why = move.why_target_unknown();
         !why.empty() && queues.compared && management::has_address(queues.to)) {
         throw base::Error(base::ExitCode::unavailable,

@@ -7,10 +7,17 @@ from proton import symbol, timestamp
 from proton.utils import BlockingConnection
 
 from lab import wire
+from lab.cluster import Cluster
 from lab.wait import wait_until
 from lab.witness import QUORUM
 
 IN_PLACE = "queue migrate jobs --in-place --yes --accept declare,default-exchange --delivery-limit unlimited"
+
+
+@pytest.fixture(scope="module")
+def cluster(program, version):
+    with Cluster.up(program, "scheduled", version) as made:
+        yield made
 
 
 def in_seconds(seconds):
@@ -61,14 +68,24 @@ def test_no_command_succeeds_without_a_message_that_was_just_scheduled(scene):
     assert "it holds 1 scheduled message" in scene.rmqha("queue why a").flat
 
 
-def test_a_migration_keeps_its_spare_queue_until_the_messages_in_it_are_due(scene):
+@pytest.mark.parametrize("command", ["dump q -o FILE", "move q target", "copy q target"])
+def test_a_message_that_is_due_meanwhile_is_taken_or_named(scene, command):
+    if scene.cluster.version < (4, 4):
+        pytest.skip("scheduled messages need RabbitMQ 4.4")
+    scene.queue("target", QUORUM)
+    scene.queue("q", QUORUM, messages=1)
+    publish_for_later(scene, "q", 2)
+    said = scene.rmqha("queue " + command.replace("FILE", f"{scene.folder}/dump"), (0, 3)).flat
+    assert "2 messages" in said or "1 message waiting" in said or "still has 1 message" in said
+
+
+def test_a_migration_takes_messages_with_a_delivery_time_along(scene):
     if scene.cluster.version < (4, 4):
         pytest.skip("scheduled messages need RabbitMQ 4.4")
     scene.queue("jobs", {"x-queue-type": "classic"}, messages=5)
-    publish_for_later(scene, "jobs", 60)
-    assert "a delivery time" in scene.rmqha(IN_PLACE, 3).flat
+    publish_for_later(scene, "jobs", 45)
+    assert "not found" not in scene.rmqha(f"{IN_PLACE} --verify", 3).flat  # the new queue withholds it
     assert scene.numbers("jobs") == list(range(5))
-    wait_until("it is due", lambda: scene.client.ready("jobs.rmqha") == 1)
-    scene.rmqha(IN_PLACE)
-    assert [body for _, _, body in scene.client.take("jobs")] == [b"later"]
+    wait_until("it is due", lambda: scene.client.ready("jobs") == 1)
+    assert "header x-opt-delivery-time" in scene.first("jobs")[1]
     assert scene.vhost.queue_types() == {"jobs": "quorum"}
