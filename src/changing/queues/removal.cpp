@@ -82,7 +82,9 @@ std::vector<Doomed> count_doomed(session::Session& session, std::vector<Listed> 
     using Wait = topology::CountOptions::Wait;
     constexpr auto k_timeout = std::chrono::seconds(5); // queues have to be deleted on a cluster in trouble, too
     topology::Counter counter(session, k_timeout);
-    topology::CountOptions options{.needed = removal.doomed(), .since = session.clock.now(), .probes = !for_question};
+    topology::CountOptions options{
+        .needed = removal.doomed(), .since = session.clock.now(), .probes = !for_question, .sees_withheld = true};
+    options.wait = Wait::if_behind;
     auto const listed = count_listed(counter, chosen, options);
     std::vector<Doomed> all;
     for (auto const& one : chosen) {
@@ -93,7 +95,11 @@ std::vector<Doomed> count_doomed(session::Session& session, std::vector<Listed> 
         }
         options.wait = !for_question ? Wait::no : queue.type == "stream" ? Wait::for_exact : Wait::if_behind;
         auto const found = listed.find(queue.name);
-        auto const count = found != listed.end() ? found->second : counter.count(queue.vhost, queue.name, options);
+        auto count = found != listed.end() ? found->second : counter.count(queue.vhost, queue.name, options);
+        if (removal.purge && count.is_behind && count.purged.number == 0U) { // whether it changes anything
+            options.wait = Wait::if_behind;
+            count = counter.count(queue.vhost, queue.name, options);
+        }
         doomed.messages = count.*removal.doomed();
         if (!doomed.messages.exact) {
             doomed.messages.number =

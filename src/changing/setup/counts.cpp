@@ -33,13 +33,15 @@ void count_deletions(session::Session& session, session::Management& api, Plan& 
         return;
     }
     topology::Counter counter(session);
+    topology::CountOptions const options{
+        .wait = topology::CountOptions::Wait::if_behind, .since = session.clock.now(), .sees_withheld = true};
     std::map<std::string, std::map<std::string, Change*>> queues; // by vhost and name
     for (auto& change : plan.changes) {
         auto const& id = change.before.id;
         if (is_deletion(change) && id.kind == Kind::queue) {
             queues[id.vhost][id.names.front()] = &change;
         } else if (is_deletion(change) && id.kind == Kind::vhost) {
-            change.messages = count_messages(counter, id);
+            change.messages = count_messages(counter, id, options);
         }
     }
     auto const hits_connections = [](Change const& one) {
@@ -54,7 +56,7 @@ void count_deletions(session::Session& session, session::Management& api, Plan& 
     for (auto const& entry : queues) {
         auto const& changes = entry.second;
         auto const counts =
-            counter.count_all(entry.first, {}, [&](auto const& name) { return changes.contains(name); });
+            counter.count_all(entry.first, options, [&](auto const& name) { return changes.contains(name); });
         for (auto const& [name, count] : counts.value_or(topology::Counter::Counts{})) {
             changes.at(name)->messages = count.total;
         }

@@ -42,8 +42,9 @@ QueueCount count_of(CountEvidence const& evidence)
         (unacknowledged > 0 || (ready_now < ready && probe != Probe::empty) || (withheld > 0 && ready_now != ready));
     bool const is_at_rest =
         is_unused && !count.is_behind && depth.type == "quorum" && (has_answered || probe == Probe::not_wanted);
-    bool const is_alive = has_answered || listed > 0 || depth.state == "running";
     bool const has_withheld = !may_withhold || depth.type != "quorum" || ticks > 0;
+    count.is_behind = count.is_behind || (!has_withheld && is_at_rest); // for all that is known
+    bool const is_alive = has_answered || listed > 0 || depth.state == "running";
     bool const is_current =
         is_complete && is_alive && ((is_at_rest && has_withheld) || ticks >= (count.is_behind ? 2 : 1));
     if (!has_answered && listed + ready_now == 0 && (!depth.total || depth.is_down())) {

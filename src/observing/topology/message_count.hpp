@@ -66,7 +66,7 @@ struct [[nodiscard]] QueueCount {
     /// consumer gets them.
     base::Told<std::uint64_t> withheld{};
     base::Told<std::uint64_t> consumers{};
-    bool is_behind = false; ///< the last tick is known to be out of date
+    bool is_behind = false; ///< the last tick is out of date, or may lack withheld messages
     bool is_gone = false;   ///< there is no such queue
     std::string problem{};  ///< why a request failed; empty if none did
     bool is_ticked = false; ///< a quorum queue or stream, whose figures are those of its last tick
