@@ -97,8 +97,10 @@ amqp::Field parse_argument(std::string const& text)
     auto const name = text.substr(0, text.find('='));
     auto const* const key = name.starts_with("x-") ? policy::find_key(std::string_view(name).substr(2)) : nullptr;
     using policy::ValueKind;
-    if (key == nullptr || name == text ||
-        (key->kind != ValueKind::whole && key->kind != ValueKind::count && key->kind != ValueKind::amount)) {
+    bool const is_number = name == "x-stream-initial-offset" ||
+                           (key != nullptr && (key->kind == ValueKind::whole || key->kind == ValueKind::count ||
+                                               key->kind == ValueKind::amount));
+    if (!is_number || name == text) {
         return messaging::parse_header(text);
     }
     auto const value = text.substr(name.size() + 1);
