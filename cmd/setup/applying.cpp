@@ -131,6 +131,12 @@ ExitStatus apply_run(Context& context, session::Management& api, SetupRun run)
         if (auto const deletions = deletions_text(compared); !deletions.empty() && context.assumes_yes()) {
             context.console.note("about to " + deletions);
         }
+        for (auto const& change : compared.plan.changes) {
+            if (change.closes_connections && change.connections > 0U) {
+                context.console.note(fmt::format("{}: the change closes {}", title_of(subject(change)),
+                                                 base::counted(*change.connections, "connection")));
+            }
+        }
         if (compared.resumed.empty()) { // nothing of an earlier run is missing any more
             setup::write_pending(run.actual, {});
         }
