@@ -1080,6 +1080,9 @@ A password comes from the URI, *--password-file*, *--password-command* or the va
 you are asked for it on the terminal. There is no option for the password itself, because every user of a
 machine can read command lines. Passwords never appear in the output: see *SECRETS*.
 
+The broker checks the password at each request. If it is hashed with PBKDF2 (RabbitMQ 4.4), that takes up to half a second of CPU
+time, and commands miss their deadlines. Give rmqha's user a long random password, and a SHA-256 hash.
+
 If you give a client certificate but no user or password, rmqha logs in with the certificate (SASL EXTERNAL). The
 management API does not accept such a login, so *monitor* and *policy* also need a user and a password. If the metrics
 endpoint requires a login (the broker's _prometheus.authentication.enabled_), rmqha uses the same user and password.
