@@ -284,7 +284,7 @@ Most messages in a before-switch queue have been delivered from their copies, bu
 with *queue inspect*, then move or delete them. A message with its own TTL still expires there.
 
 *--accept* _KEY_
-	@help: _max-length_ or _max-length-bytes_, as for *switch*.
+	@help: _max-length_, _max-length-bytes_ or _unreadable-messages_, as for *switch*.
 
 ## remove
 

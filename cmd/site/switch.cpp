@@ -217,7 +217,7 @@ void add_site_switch(Command site)
     auto rejoining = std::make_shared<SiteSwitchOptions>();
     auto const rejoin = site.add_command("rejoin", "Make a site that is back after a disaster the standby");
     add_pair(rejoin, rejoining->names);
-    add_accept(rejoin, with_loss_keys({"max-length", "max-length-bytes"}), k_accept_help);
+    add_accept(rejoin, with_loss_keys({"max-length", "max-length-bytes", "unreadable-messages"}), k_accept_help);
     rejoin.set_examples(
         {{"rmqha site rejoin --active west --standby east", "fence east, and deliver its late messages at west"}});
     rejoin.set_action({needs::k_sites | Need::publishing, Effect::changes, Scope::sites}, rejoin_site, rejoining);

@@ -3,6 +3,7 @@
 #include "site/stranded.hpp"
 #include "site/switch_steps.hpp"
 #include "topology/message_count.hpp"
+#include "transfer/scan.hpp"
 
 #include <algorithm>
 
@@ -70,7 +71,7 @@ Step attempted_fence(Handover const& handover)
 }
 
 /// The active site has had copies of most of them, but not of those that are not covered.
-void set_messages_aside(Pair& pair, Outcome& outcome)
+void set_messages_aside(Pair& pair, std::set<std::string> const& accepted, Outcome& outcome)
 {
     constexpr std::size_t k_longest_name = 255 - k_set_aside_suffix.size();
     auto& site = pair.standby();
@@ -84,7 +85,7 @@ void set_messages_aside(Pair& pair, Outcome& outcome)
                               .declares_target = true});
         }
     }
-    Drain drain(site, site, {});
+    Drain drain(site, site, accepted);
     drain.finish(routes);
     outcome.set_aside += drain.moved();
 }
@@ -158,15 +159,15 @@ Procedure plan_rejoin(Pair& pair, std::set<std::string> const& accepted)
     procedure.harms = harms_of_fence(lost, fence_scope(pair.record(), pair.record().standby(), lost.user()));
     procedure.steps = {fence_step(pair, lost),
                        {"set-aside", fmt::format("move its messages to queues named QUEUE{}", k_set_aside_suffix),
-                        [&](Outcome& outcome) {
+                        [&, accepted](Outcome& outcome) {
                             require_no_clients(pair, lost);
-                            set_messages_aside(pair, outcome);
+                            set_messages_aside(pair, accepted, outcome);
                         }},
                        {"flush", "wait until its buffers have crossed the links",
-                        [&](Outcome& /*outcome*/) {
+                        [&, leaves = accepted.contains(transfer::Scan::k_unreadable_key)](Outcome& /*outcome*/) {
                             await_empty(
                                 buffers_of(lost, inspect_all(lost, pair.record()), inspect_all(active, pair.record())),
-                                Emptying::wait);
+                                leaves ? Emptying::wait_but_for_withheld : Emptying::wait);
                         }},
                        {"deliver-late", "deliver these late messages at " + active.title(),
                         [&pair, accepted](Outcome& outcome) { deliver_all_copies(pair, accepted, outcome); }},

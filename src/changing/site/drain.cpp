@@ -244,9 +244,10 @@ void await_empty(std::vector<Place> const& places, Emptying emptying)
     }
     auto& session = places.front().site->session();
     auto open = places;
+    bool has_withheld = false;
     for (Countdown countdown(session.clock);; pause(session, k_poll_interval)) {
         for (auto const& [site, vhost, queue] : open) {
-            if (site->queue_state(vhost, queue).value_or(amqp::QueueState{}).messages > 0) {
+            if (has_withheld || site->queue_state(vhost, queue).value_or(amqp::QueueState{}).messages > 0) {
                 countdown.saw_work();
                 if (emptying == Emptying::purge) {
                     site->send({.method = "DELETE",
@@ -257,7 +258,9 @@ void await_empty(std::vector<Place> const& places, Emptying emptying)
             }
         }
         bool const was_quiet = countdown.has_been_quiet();
-        auto const remainder = remainder_of(places);
+        auto const remainder =
+            remainder_of(places, emptying == Emptying::wait_but_for_withheld ? Withheld::left : Withheld::counted);
+        has_withheld = remainder.withheld > 0 && emptying == Emptying::purge;
         if (remainder.places.empty() && was_quiet) {
             return;
         }

@@ -56,7 +56,7 @@ struct Place {
     std::string queue;
 };
 
-enum class Emptying { wait, purge };
+enum class Emptying { wait, wait_but_for_withheld, purge };
 
 /// Returns once all of these queues are known to be empty. Throws Error(partial) when they stop shrinking.
 void await_empty(std::vector<Place> const& places, Emptying emptying);
