@@ -45,6 +45,9 @@ class Cluster(Broker):
         plugins = [one for one in plugins if not (version == "3.8" and one.startswith("rabbitmq_stream"))]
         with tempfile.NamedTemporaryFile("w", buffering=1) as settings:
             print(conf, file=settings)
+            # Celery needs them. Debian's build of 4.3 permits them too.
+            if version != "system" and series(version) >= (4, 4) and "transient_nonexcl_queues" not in conf:
+                print("deprecated_features.permit.transient_nonexcl_queues = true", file=settings)
             program("cluster up --wait 10m -q", "--name", name, "--nodes", nodes, "--conf", settings.name,
                     *["--plugins", ",".join(plugins)] * bool(plugins), *["--tls"] * tls, *server_of(version))
         made = cls(program, name)
