@@ -43,7 +43,7 @@ ChangePlan plan_of(Context& context, setup::SetupComparison const& compared)
         if (setup::is_deletion(change) && change.before.id.kind == setup::Kind::user) {
             closed.emplace(*users.insert(change.before.id.names.front()).first, std::nullopt);
         } else if (change.closes_connections) {
-            closed.emplace(*users.insert(change.after.id.names.front()).first, change.after.id.vhost);
+            closed.emplace(*users.insert(subject(change).names.front()).first, subject(change).vhost);
         }
     }
     for (auto const& change : compared.policies.changes) {

@@ -25,8 +25,8 @@ void count_deletions(session::Session& session, session::Management& api, Plan& 
     for (auto& change : plan.changes) { // a user without a permission has no connection there
         auto const kind = subject(change).kind;
         change.closes_connections =
-            closes && !is_deletion(change) &&
-            (kind == Kind::topic_permission || (kind == Kind::permission && change.action != Action::make));
+            closes && (kind == Kind::permission ? change.action != Action::make
+                                                : kind == Kind::topic_permission && !is_deletion(change));
     }
     if (std::ranges::none_of(plan.changes,
                              [](Change const& one) { return is_deletion(one) || one.closes_connections; })) {

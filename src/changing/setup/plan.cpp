@@ -371,7 +371,7 @@ void add_usage(Plan& plan, Usage const& usage)
 {
     for (auto& change : plan.changes) {
         if (change.closes_connections && usage.by_login) {
-            auto const found = usage.by_login->find({change.after.id.vhost, change.after.id.names.front()});
+            auto const found = usage.by_login->find({subject(change).vhost, subject(change).names.front()});
             change.connections = found == usage.by_login->end() ? 0 : found->second;
         }
         if (!is_deletion(change)) {

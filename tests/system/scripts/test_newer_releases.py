@@ -31,6 +31,7 @@ def test_a_change_of_permissions_asks_before_it_takes_an_exclusive_queue(vhost):
         wait_until("the plan has the client",
                    lambda: "closes 1 connection" in front.rmqha(f"{line} --dry-run", exits=(0, 1, 3)).flat)
         assert "answers" in front.rmqha(line, exits=1).flat
+        assert "answers" in front.rmqha(f"setup delete permission {user} --yes", exits=1).flat
         assert vhost.cluster.api("GET", f"permissions/{vhost.path}/{user}")["read"] == "^a"
         connection.close()
         wait_until("the queue is gone", lambda: not vhost.queue_types())
