@@ -3,6 +3,8 @@ from dataclasses import dataclass, field
 
 CHANNELS, VHOSTS, QUEUES = "channels of another vhost", "other vhosts and their queues", "other queues of its vhost"
 
+HASHES = dict.fromkeys((VHOSTS, QUEUES), "only the definitions of the whole cluster have the password hashes")
+
 
 @dataclass
 class Case:
@@ -10,6 +12,7 @@ class Case:
     grows: dict = field(default_factory=dict)  # why, by what it grows with
     exits: int = 0
     needs_mirrors: bool = False  # without them it is refused, with 65
+    grows_from_4_4: dict = field(default_factory=dict)
 
 
 UNCONSUMED = {QUEUES: "messages without a consumer may be the dead letters of any other queue"}
@@ -47,12 +50,13 @@ CASES = [
     Case("policy set limit '^classic$' max-length=2000", ROUTES),
     Case("policy set-ha limit '^classic$' --mode all --dry-run", ROUTES, needs_mirrors=True),
     Case("policy delete limit", ROUTES),
-    Case("setup set user intern tags=monitoring"),
-    Case("setup set permission intern configure=a write=b read=c"),
+    Case("setup set user intern tags=monitoring", grows_from_4_4=HASHES),
+    Case("setup set permission intern configure=a write=b read=c",
+         grows_from_4_4={CHANNELS: "it counts the connections that end"}),
     Case("setup set limits {vhost} max-connections=500"),
     Case("setup set exchange new type=topic", ROUTES),
     Case("setup set binding events destination=target routing_key=new", ROUTES),
-    Case("setup delete user intern --all-vhosts", {CHANNELS: "it counts the connections of the user"}),
+    Case("setup delete user intern --all-vhosts", {CHANNELS: "it counts the connections of the user"}, grows_from_4_4=HASHES),
     Case("setup delete binding events destination=classic", ROUTES),
 ]
 

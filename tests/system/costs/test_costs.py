@@ -120,4 +120,5 @@ def test_the_cost_does_not_grow(costs, version, case):
         assert len(set(many.requests)) <= len(set(few.requests)) + SPARE_REQUESTS, way
         assert len(many.requests) <= len(few.requests) + SPARE_REPEATS, way
         assert len(many.connections) <= len(few.connections) + SPARE_REQUESTS, way
-        assert way in case.grows or many.bytes <= few.bytes + SPARE_BYTES, way
+        grows = case.grows | (case.grows_from_4_4 if series(version) >= (4, 4) else {})
+        assert way in grows or many.bytes <= few.bytes + SPARE_BYTES, way

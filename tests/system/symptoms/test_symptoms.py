@@ -100,12 +100,15 @@ def test_a_shovel_whose_state_is_hidden_is_not_called_down(vhost):
         findings = cluster.rmqha.json("monitor check links", exits=ANY)["findings"]
     finally:
         vhost.permit()
+        vhost.forget_client()  # from RabbitMQ 4.3.9 on, it went with the permission
     assert [one["severity"] for one in findings if one["code"] == "LINK-DOWN"] == ["SKIPPED"] * is_hidden
 
 
-def test_a_consumer_that_has_timed_out_is_not_called_missing(vhost):
+def test_a_consumer_that_has_timed_out_is_not_called_missing(vhost, request):
     if vhost.cluster.version < (4, 3):
         pytest.skip("before 4.3, a consumer timeout closes the channel")
+    if vhost.cluster.version >= (4, 4):
+        request.applymarker(pytest.mark.xfail(reason="RabbitMQ 4.4 no longer lists the consumer", strict=True))
     scene = scenes.Scene(vhost, None)
     scene.queue(kind="quorum", messages=5, consumer_timeout=3000)
     scene.run(Consumer, "slow", "q", "hold", 1)
