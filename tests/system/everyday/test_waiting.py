@@ -229,6 +229,7 @@ class TestTransfers:
         vhost.client.channel.queue_bind("work", "amq.topic", "order.*")
         cluster.api("PUT", f"topic-permissions/{vhost.path}/{cluster.user}",
                     {"exchange": "amq.topic", "write": "^$", "read": ".*"})
+        vhost.forget_client()  # from RabbitMQ 4.3.9 on, that closes it
         vhost.rmqha("queue move parked work")
         assert [one[0].routing_key for one in take_all(vhost.client.channel, "work")] == ["order.new"]
 

@@ -64,9 +64,9 @@ def test_a_raised_delivery_limit_lets_a_queue_be_read_again(scene):
 
 
 def test_a_stream_of_many_segments_is_saved_and_deleted(scene):
-    scene.queue("events", {**STREAM, "x-stream-max-segment-size-bytes": 1000})
+    scene.queue("events", {**STREAM, "x-stream-max-segment-size-bytes": 4096})
     for _ in range(30):
-        scene.client.publish("", "events", b"x" * 500, {})
+        scene.client.publish("", "events", b"x" * 2000, {})
     wait_until("the stream reports its length", lambda: scene.client.ready("events") >= 30)
     scene.rmqha(f"queue dump events -o {scene.folder}/dump")
     scene.rmqha(f"queue delete events --yes --save {scene.folder}/file")
@@ -131,9 +131,9 @@ def test_stored_offsets_are_not_missing_messages(scene):
 
 
 def test_max_age_asks_only_about_messages_that_may_be_so_old(scene):
-    scene.queue("events", {**STREAM, "x-stream-max-segment-size-bytes": 1000})
+    scene.queue("events", {**STREAM, "x-stream-max-segment-size-bytes": 4096})
     for _ in range(20):
-        scene.client.channel.basic_publish("", "events", "x" * 500)
+        scene.client.channel.basic_publish("", "events", "x" * 2000)
     scene.rmqha("policy set week ^events$ max-age=7D --apply-to queues")
     assert "drop " in scene.rmqha("policy set week ^events$ max-age=1s --apply-to queues", 64).flat
 
@@ -145,7 +145,7 @@ def test_a_dump_counts_the_messages_that_wait_for_a_delayed_retry(scene):
     scene.client.channel.basic_reject(scene.client.channel.basic_get("q")[0].delivery_tag, requeue=True)
     scene.holds({"q": 2})
     said = scene.rmqha(f"queue dump q -o {scene.folder}/dump --accept delayed-retry", 3)
-    assert "lacks 1 message waiting for a delayed retry" in said.flat
+    assert "not dumped: 1 message waiting for a delayed retry" in said.flat
     scene.queue("other", QUORUM)
     assert re.search(r"not moved: \d messages? waiting for a delayed retry", scene.rmqha("queue move q other", 3).flat)
     scene.rmqha("queue move q other --accept unreadable-messages")
@@ -181,9 +181,9 @@ def test_messages_of_amqp_1_0_are_not_removed_as_saved(scene):
 
 def test_a_policy_that_would_drop_what_is_there_needs_an_answer(scene):
     scene.queue("idle", messages=100)
-    scene.queue("events", {**STREAM, "x-stream-max-segment-size-bytes": 1000})
+    scene.queue("events", {**STREAM, "x-stream-max-segment-size-bytes": 4096})
     for _ in range(100):
-        scene.client.publish("", "events", b"x" * 500, {})
+        scene.client.publish("", "events", b"x" * 2000, {})
     for queue, limit in (("idle", "expires=5000"), ("events", "max-length-bytes=2000"), ("events", "max-age=5s")):
         assert re.search(r"drop (up to )?1\d\d messages", scene.rmqha(f"policy set p ^{queue}$ {limit}", 64).flat)
     assert scene.cluster.api("GET", f"policies/{scene.vhost.path}") == []

@@ -300,7 +300,7 @@ class TestMoving:
         scene.queue("to")
         user = scene.user("app")
         for code in (0, 0, int(scene.counts_returns)):
-            scene.rmqha("queue copy from to", code, user)
+            scene.rmqha("queue copy from to --accept unreadable-messages", code, user)  # it cannot count those
             scene.holds({"from": 20})
 
     def test_a_full_target_gets_no_more_than_it_accepts(self, scene):
