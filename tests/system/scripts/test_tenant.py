@@ -29,6 +29,12 @@ def vhost(cluster):
         yield made
 
 
+def set_shovel(vhost, line):
+    """From RabbitMQ 4.4 on, only an administrator may leave the password out of its URIs."""
+    is_tenant = vhost.cluster.version < (4, 4)
+    (vhost.rmqha if is_tenant else vhost.cluster.rmqha.using("--vhost", vhost.name))("setup set shovel " + line)
+
+
 @pytest.mark.parametrize("command", ["policy", "setup"])
 def test_the_providers_policy_is_not_pruned(cluster, vhost, command):
     administrator = cluster.rmqha.using("--vhost", vhost.name)
@@ -63,8 +69,7 @@ def test_provision_find_drift_and_prune(vhost, neighbour):
 @pytest.mark.parametrize("file", ["shop.toml", "shop.json"])
 def test_an_export_prunes_nothing_that_was_hidden(cluster, vhost, neighbour, tmp_path, tag, file):
     vhost.rmqha(f"setup apply - --set name={vhost.name}", stdin=APPLICATION)
-    vhost.rmqha(f"setup set shovel out src-uri=amqp:///{vhost.path} src-queue=orders", "dest-uri=amqp://127.0.0.1:1",
-                "dest-queue=far")
+    set_shovel(vhost, f"out src-uri=amqp:///{vhost.path} src-queue=orders dest-uri=amqp://127.0.0.1:1 dest-queue=far")
     tenant = vhost.login(tag)
     assert "leaving out what this user may not read: users" in tenant("setup export", tmp_path / file).flat
     exported = (tmp_path / file).read_text()
@@ -119,7 +124,7 @@ def test_a_shovel_into_a_deleted_queue(cluster, vhost):
     fill(vhost, "from", 0)
     fill(vhost, "to", 0)
     uri = f"amqp:///{vhost.path}"
-    vhost.rmqha(f"setup set shovel in src-uri={uri} src-queue=from dest-uri={uri} dest-queue=to")
+    set_shovel(vhost, f"in src-uri={uri} src-queue=from dest-uri={uri} dest-queue=to")
     wait_until("it runs", lambda: [one for one in cluster.api("GET", f"shovels/{vhost.path}") if one["state"] == "running"])
     assert "delivers to it" in vhost.rmqha("queue delete to --dry-run", exits=1).flat
     assert "not checked whether a shovel" in vhost.login("management")("queue delete to --dry-run").flat
