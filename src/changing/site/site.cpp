@@ -156,7 +156,7 @@ std::optional<std::string> Site::parameter(std::string const& name)
     }
     throw base::Error(base::ExitCode::data,
                       fmt::format(R"({}: a part of global parameter "{}" is missing)", title(), name),
-                      "Restore the global parameters from a backup of the definitions.");
+                      "Restore it from definitions that RabbitMQ has exported; rmqha's backups leave it out.");
 }
 
 void Site::set_parameter(std::string const& name, std::string const& json)
