@@ -42,16 +42,16 @@ QueueCount count_of(CountEvidence const& evidence)
         (unacknowledged > 0 || (ready_now < ready && probe != Probe::empty) || (withheld > 0 && ready_now != ready));
     bool const is_at_rest =
         is_unused && !count.is_behind && depth.type == "quorum" && (has_answered || probe == Probe::not_wanted);
-    bool const has_withheld = !may_withhold || depth.type != "quorum" || ticks > 0;
-    count.is_behind = count.is_behind || (!has_withheld && is_at_rest); // for all that is known
+    bool const knows_withheld = !may_withhold || depth.type != "quorum" || ticks > 0;
+    count.is_behind = count.is_behind || (!knows_withheld && is_at_rest); // for all that is known
     bool const is_alive = has_answered || listed > 0 || depth.state == "running";
     bool const is_current =
-        is_complete && is_alive && ((is_at_rest && has_withheld) || ticks >= (count.is_behind ? 2 : 1));
+        is_complete && is_alive && ((is_at_rest && knows_withheld) || ticks >= (count.is_behind ? 2 : 1));
     if (!has_answered && listed + ready_now == 0 && (!depth.total || depth.is_down())) {
         return count;
     }
     count.ready = {has_answered ? ready_now : std::max(ready, ready_now), has_answered || is_current};
-    count.purged = {*count.ready.number + withheld, count.ready.exact && count.withheld && has_withheld};
+    count.purged = {*count.ready.number + withheld, count.ready.exact && count.withheld && knows_withheld};
     count.total = {std::max(is_at_rest ? 0 : listed, ready_now + unacknowledged + withheld), is_current};
     return count;
 }
