@@ -15,7 +15,7 @@ scripts. It works when the cluster does not: with a node down, a network partiti
 accepts connections and never answers. It supports RabbitMQ 3.8 to 4.4. It treats a newer release as 4.4; a command that
 changes something says so once, when the management API reports one. Those that work on the nodes' hosts use RabbitMQ's
 internals, and so also warn of a patch release that is newer than rmqha. RabbitMQ 4.4 was tested on 4.4.2 with local clusters, not in
-containers. There, *queue why* does not tell a consumer that has timed out from one that has left.
+containers. On 4.4, *queue why* cannot tell whether a consumer has timed out or disconnected.
 
 Results go to standard output, everything else to standard error. Queries finish within their deadline, and
 report what they could not find out as unknown.

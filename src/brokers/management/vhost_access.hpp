@@ -8,7 +8,7 @@
 #include <string_view>
 
 // Missing or forbidden? Newer brokers answer 404 in a vhost where the user has no permission, and what is there must
-// not pass for gone. Only further questions tell the two apart.
+// not be reported as missing. Only further requests tell the two apart.
 namespace rmqha::management {
 
 /// The vhost that a path of the API reaches into, as the path spells it; nothing if it names none.

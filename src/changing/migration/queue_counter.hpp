@@ -18,7 +18,7 @@ struct Contents {
     bool is_empty = false; ///< for certain
 };
 
-/// For a queue that cannot be deleted, because it withholds so many messages.
+/// For a queue that cannot be deleted, because it still has delayed or dead-lettered messages.
 base::Error withheld_error(std::string const& queue, std::uint64_t messages, base::ExitCode code);
 
 /// Counts the messages and consumers of the queues in a session's vhost. Thread-safe.

@@ -48,7 +48,7 @@ struct ScanReport {
     bool has_read_all() const { return account.remaining + account.unknown == 0; }
 };
 
-/// What a number of unreadable messages are, in words.
+/// Describes the messages of a stream that cannot be read, with their number.
 std::string undelivered_text(std::uint64_t messages, bool may_be_offsets);
 
 /// Where an earlier scan of a stream has stopped.
