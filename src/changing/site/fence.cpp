@@ -135,7 +135,7 @@ std::vector<flow::Connection> foreign_connections(Site& site, FenceScope const& 
     };
     auto connections = current_connections(site, users);
     std::erase_if(connections, [&](auto const& one) {
-        return !scope.vhosts.contains(one.vhost) || is_internal(one) || one.user == k_site_name;
+        return !scope.vhosts.contains(one.vhost) || is_internal(one) || management::is_site_object(one.user);
     });
     for (auto const end = site.session().clock.now() + std::chrono::seconds(20);;) {
         auto const named = by_name(named_connections(site));
@@ -158,7 +158,7 @@ std::vector<flow::Connection> foreign_connections(Site& site, FenceScope const& 
 
 FenceScope fence_scope(Record const& record, Slot slot, std::string const& user)
 {
-    return {.vhosts = record.vhosts, .exempt = {k_site_name, record.members.at(slot).user, user}};
+    return {.vhosts = record.vhosts, .exempt = {record.members.at(slot).user, user}};
 }
 
 bool gives_access(Permission const& permission)
@@ -266,7 +266,7 @@ Clients get_clients(Site& site, FenceScope const& scope)
     std::set<std::string> users;
     for (auto const& one : get_permissions(site)) {
         access[{one.vhost, one.user}] = gives_access(one);
-        if (scope.vhosts.contains(one.vhost) && one.user != k_site_name) {
+        if (scope.vhosts.contains(one.vhost) && !management::is_site_object(one.user)) {
             users.insert(one.user);
         }
     }

@@ -11,18 +11,18 @@ class Site;
 // A site is fenced when the applications' users have no permissions in the pair's vhosts, and no connections. That is
 // stored with its data, so it lasts through restarts. Maintenance mode would close the port that the links need.
 
-/// Whom a fence is about: everybody in these vhosts but the exempt users.
+/// Whom a fence is about: everybody in these vhosts but the link users and the exempt ones.
 struct FenceScope {
     std::set<std::string> vhosts;
     std::set<std::string> exempt;
 
     bool includes(std::string const& vhost, std::string const& user) const
     {
-        return vhosts.contains(vhost) && !exempt.contains(user);
+        return vhosts.contains(vhost) && !exempt.contains(user) && !management::is_site_object(user);
     }
 };
 
-/// Exempt are the links' user and rmqha's logins: the one of the record, and `user`.
+/// Exempt are rmqha's logins: the one of the record, and `user`.
 FenceScope fence_scope(Record const& record, Slot slot, std::string const& user);
 
 /// False for the empty patterns that monitoring users have.

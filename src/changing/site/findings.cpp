@@ -115,6 +115,12 @@ private:
             add({"SITE-DRIFT", Severity::warning, "definitions", "not up to date: " + first_and_more(*m_status.drift),
                  command("setup")});
         }
+        if (m_status.shares_link_user) {
+            add({"SITE-SHARED-LOGIN", Severity::warning,
+                 health::Object::described_as(fmt::format("user \"{}\"", k_site_name)),
+                 "it may read the copies of all vhosts, and each vhost's policymakers can see its password",
+                 command("setup")});
+        }
         for (auto const& orphan : m_status.orphans) {
             add({"SITE-ORPHAN", Severity::warning, health::Object::described_as(orphan.title),
                  "unused buffer: its cluster name does not match the other site's", command("setup")});

@@ -118,7 +118,7 @@ std::string upstream_json(LinkQuestion const& question, Slot slot, std::string c
     std::vector<std::string> uris;
     for (auto uri : question.record.members.at(other_slot(slot)).uris) {
         uri.insert(std::min(uri.find('?'), uri.size()), "/" + base::percent_encoded(vhost));
-        uri.insert(uri.find("://") + 3, fmt::format("{}:{}@", k_site_name, question.password));
+        uri.insert(uri.find("://") + 3, fmt::format("{}:{}@", link_user(vhost), question.passwords.at(vhost)));
         uris.push_back(std::move(uri));
     }
     // max-hops lets messages pass that came to the active site over other links. Ours form no loop.
@@ -135,7 +135,7 @@ std::string upstream_json(LinkQuestion const& question, Slot slot, std::string c
 Permission link_permission(std::string const& vhost)
 {
     constexpr char const* k_own = R"(^federation: rmqha\.site\.from-)";
-    return {vhost, k_site_name, k_own, k_own, R"(^(federation: )?rmqha\.site\.from-)"};
+    return {vhost, link_user(vhost), k_own, k_own, R"(^(federation: )?rmqha\.site\.from-)"};
 }
 
 } // namespace rmqha::site

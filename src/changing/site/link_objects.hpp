@@ -27,7 +27,7 @@ LinkObjects link_objects(LinkQuestion const& question, Slot slot, std::string co
 /// The value of the federation-upstream parameter, as JSON. Pure.
 std::string upstream_json(LinkQuestion const& question, Slot slot, std::string const& vhost);
 
-/// The links' user reaches no queue or exchange of an application.
+/// A link user reaches no queue or exchange of an application.
 Permission link_permission(std::string const& vhost);
 
 } // namespace rmqha::site

@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <ranges>
 
 namespace rmqha::site {
 namespace {
@@ -43,6 +44,20 @@ setup::Object const* find_upstream(SiteFacts const& site, std::string const& vho
     return setup::find_anywhere(
         site.state.setup,
         {.kind = setup::Kind::parameter, .vhost = vhost, .names = {"federation-upstream", k_site_name}});
+}
+
+std::string user_path(std::string const& name)
+{
+    return fmt::format("{}/{}", management::path::k_users, base::percent_encoded(name));
+}
+
+std::string password_in_upstream(SiteFacts const& site, std::string const& vhost, std::string const& user)
+{
+    auto const* const upstream = find_upstream(site, vhost);
+    auto const value = upstream != nullptr ? field_of(*upstream, "value") : "";
+    auto const login = fmt::format("://{}:", user);
+    auto const at = value.find(login);
+    return at == std::string::npos ? "" : value.substr(at + login.size(), value.find('@', at) - at - login.size());
 }
 
 /// Compares one site with what it needs.
@@ -104,54 +119,72 @@ private:
 
     void plan_cluster()
     {
-        auto const title = fmt::format("user \"{}\"", k_site_name);
-        auto const path = fmt::format("{}/{}", management::path::k_users, k_site_name);
-        auto const* const user =
-            setup::find_anywhere(m_site.state.setup, {.kind = setup::Kind::user, .names = {k_site_name}});
-        if (m_question.record.vhosts.empty()) {
-            if (user != nullptr) {
-                remove(Stage::stop_links, title, path); // also ends the links of a site that cannot be reached
+        auto const& vhosts = m_question.record.vhosts;
+        std::set<std::string> users;
+        std::ranges::transform(vhosts, std::inserter(users, users.end()), link_user);
+        for (auto const& object : m_site.state.setup.unmanaged) {
+            if (object.id.kind != setup::Kind::user) {
+                continue;
             }
-            return;
+            auto const& name = object.id.names.front();
+            bool const is_replaced = name == k_site_name && !vhosts.empty();
+            if (name == k_site_name || (name.starts_with(k_link_user_prefix) && !users.contains(name))) {
+                // This also ends the links of a site that cannot be reached.
+                remove(is_replaced ? Stage::clean_up : Stage::stop_links, title_of(object.id), user_path(name))
+                    .is_upgrade = is_replaced;
+            }
         }
-        if (!m_site.has_cluster_name) { // a link that moves to another node would leave its buffer behind
+        if (!vhosts.empty() &&
+            !m_site.has_cluster_name) { // a link that moves to another node would leave its buffer behind
             put(Stage::access, fmt::format("cluster name \"{}\"", m_site.cluster_name),
                 {"/api/cluster-name", {{"name", m_site.cluster_name}}});
-        }
-        if (user == nullptr || management::has_password({.password_hash = text_of(*user, "password_hash"),
-                                                         .hashing = text_of(*user, "hashing_algorithm")},
-                                                        m_question.password) == false) {
-            put(Stage::access, title, {path, {{"password", m_question.password}, {"tags", ""}}});
         }
     }
 
     void plan_access()
     {
-        auto const permission_title = fmt::format("permissions of \"{}\"", k_site_name);
-        auto const permission_path = management::path_of("/api/permissions", m_vhost, k_site_name);
         auto const upstream_title = fmt::format("federation upstream \"{}\"", k_site_name);
         auto const upstream_path = management::path_of(k_upstreams_path, m_vhost, k_site_name);
-        auto const* const permission = setup::find_anywhere(
-            m_site.state.setup, {.kind = setup::Kind::permission, .vhost = m_vhost, .names = {k_site_name}});
         auto const* const upstream = find_upstream(m_site, m_vhost);
         if (!is_covered()) {
             if (upstream != nullptr) {
                 remove(Stage::stop_links, upstream_title, upstream_path);
             }
-            if (permission != nullptr && !m_question.record.vhosts.empty()) {
-                remove(Stage::clean_up, permission_title, permission_path);
-            }
             return;
         }
-        if (auto const wanted = link_permission(m_vhost);
-            permission == nullptr || text_of(*permission, "configure") != wanted.configure ||
-            text_of(*permission, "write") != wanted.write || text_of(*permission, "read") != wanted.read) {
-            put(Stage::access, permission_title,
-                {permission_path, {{"configure", wanted.configure}, {"write", wanted.write}, {"read", wanted.read}}});
-        }
+        auto const first = m_changes.size();
+        plan_link_user();
         auto const value = base::required_json<json>(upstream_json(m_question, m_slot, m_vhost));
         if (upstream == nullptr || base::parsed_json<json>(field_of(*upstream, "value")) != value) {
             put(Stage::start_links, upstream_title, {upstream_path, {{"value", value}}});
+        }
+        bool const shares_user = std::ranges::any_of(m_question.sites, [&](SiteFacts const* site) {
+            return has_shared_link_user(*site) && !password_in_upstream(*site, m_vhost, k_site_name).empty();
+        });
+        for (auto& change : m_changes | std::views::drop(first)) {
+            change.is_upgrade = shares_user;
+        }
+    }
+
+    void plan_link_user()
+    {
+        auto const wanted = link_permission(m_vhost);
+        auto const& password = m_question.passwords.at(m_vhost);
+        auto const* const user =
+            setup::find_anywhere(m_site.state.setup, {.kind = setup::Kind::user, .names = {wanted.user}});
+        if (user == nullptr || management::has_password({.password_hash = text_of(*user, "password_hash"),
+                                                         .hashing = text_of(*user, "hashing_algorithm")},
+                                                        password) == false) {
+            put(Stage::access, fmt::format("user \"{}\" of the links", wanted.user),
+                {user_path(wanted.user), {{"password", password}, {"tags", ""}}});
+        }
+        auto const* const permission = setup::find_anywhere(
+            m_site.state.setup, {.kind = setup::Kind::permission, .vhost = m_vhost, .names = {wanted.user}});
+        if (permission == nullptr || text_of(*permission, "configure") != wanted.configure ||
+            text_of(*permission, "write") != wanted.write || text_of(*permission, "read") != wanted.read) {
+            put(Stage::access, fmt::format("permissions of \"{}\"", wanted.user),
+                {management::path_of("/api/permissions", m_vhost, wanted.user),
+                 {{"configure", wanted.configure}, {"write", wanted.write}, {"read", wanted.read}}});
         }
     }
 
@@ -288,19 +321,14 @@ std::vector<LinkChange> plan_links(LinkQuestion const& question)
     return changes;
 }
 
-std::string link_password(SiteFacts const& site)
+std::string link_password(SiteFacts const& site, std::string const& vhost)
 {
-    auto const login = fmt::format("://{}:", k_site_name);
-    for (auto const& entry : site.vhosts) {
-        if (auto const* const upstream = find_upstream(site, entry.first)) {
-            auto const& value = field_of(*upstream, "value");
-            if (auto const at = value.find(login); at != std::string::npos) {
-                auto const start = at + login.size();
-                return value.substr(start, value.find('@', start) - start);
-            }
-        }
-    }
-    return {};
+    return password_in_upstream(site, vhost, link_user(vhost));
+}
+
+bool has_shared_link_user(SiteFacts const& site)
+{
+    return setup::find_anywhere(site.state.setup, {.kind = setup::Kind::user, .names = {k_site_name}}) != nullptr;
 }
 
 TapChanges tap_changes(topology::Model const& model, std::string const& link, QueueCoverage const* queue)

@@ -35,6 +35,7 @@ struct LinkChange {
     std::optional<std::uint64_t> messages{}; ///< of a queue that is deleted
     std::string replicated_queue{};          ///< the name of a deleted queue, unless that is classic
     bool is_orphan = false;                  ///< a buffer that no link consumes from
+    bool is_upgrade = false;                 ///< replaces what an earlier release has set up, and still works
 
     bool deletes_queue() const { return stage == Stage::delete_queues; }
 };
@@ -42,15 +43,17 @@ struct LinkChange {
 struct LinkQuestion {
     Record const& record; ///< without vhosts, everything is deleted
     std::vector<QueueCoverage> const& queues;
-    std::array<SiteFacts const*, 2> sites; ///< by slot; one may be null if everything is deleted
-    std::string password;                  ///< of the links' user
+    std::array<SiteFacts const*, 2> sites;        ///< by slot; one may be null if everything is deleted
+    std::map<std::string, std::string> passwords; ///< of the link users, by vhost
 };
 
 /// What is missing, wrong or left over at both sites, in a safe order. Pure.
 std::vector<LinkChange> plan_links(LinkQuestion const& question);
 
-/// The password in the site's upstreams; empty if it has none. Pure.
-std::string link_password(SiteFacts const& site);
+/// The password of the vhost's own link user, from its upstream; empty if that has none. Pure.
+std::string link_password(SiteFacts const& site, std::string const& vhost);
+/// Whether the site has the link user that releases up to 0.6.0 shared among all vhosts. Pure.
+bool has_shared_link_user(SiteFacts const& site);
 
 /// What would make a queue's link get the same messages as the queue, which may have been deleted.
 struct TapChanges {

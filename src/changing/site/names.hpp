@@ -1,7 +1,10 @@
 #pragma once
 
+#include "base/digest.hpp"
 #include "base/encoding.hpp"
 #include "management/site_objects.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <string>
@@ -23,7 +26,7 @@ namespace rmqha::site {
 // or receive dead letters, subject the copies to the queues' limits, and deliver probes to applications.
 
 using management::inlet_exchange;
-using management::k_site_name; ///< of the record, the upstream and the links' user
+using management::k_site_name; ///< of the record, the upstream, and the one link user of releases up to 0.6.0
 
 inline constexpr char const* k_report_parameter = "rmqha.site.trim";
 inline constexpr char const* k_stranded_parameter = "rmqha.site.stranded";
@@ -43,6 +46,7 @@ inline constexpr std::string_view k_link_prefix = "rmqha.site.from-";
 inline constexpr std::string_view k_buffer_prefix = "federation: rmqha.site.";
 inline constexpr std::string_view k_set_aside_suffix = ".before-switch";
 
+inline constexpr std::string_view k_link_user_prefix = "rmqha.site.link.";
 /// In bytes. The plugin's longest name has both and 36 bytes more, and AMQP allows 255.
 inline constexpr std::size_t k_longest_queue_name = 130;
 inline constexpr std::size_t k_longest_cluster_name = 89;
@@ -59,6 +63,12 @@ inline Slot other_slot(Slot slot)
 inline bool can_federate(std::string_view name)
 {
     return std::ranges::none_of(name, [](unsigned char byte) { return byte >= 0xC4; });
+}
+
+/// A vhost's policymakers can read the password in its upstream, so its user has permissions in no other vhost.
+inline std::string link_user(std::string const& vhost)
+{
+    return fmt::format("{}{:016x}", k_link_user_prefix, base::digest(vhost));
 }
 
 /// Stands for the queue in the names of its link.

@@ -88,7 +88,7 @@ void add_policy_obstacles(Plan& plan)
 void add_drift(Plan& plan, Record const& previous)
 {
     for (auto const& change : plan.links) {
-        if (!change.is_orphan) {
+        if (!change.is_orphan && !change.is_upgrade) {
             plan.drift.push_back(fmt::format("{} at site \"{}\"", change.title, plan.site_name(change.slot)));
         }
     }
@@ -103,7 +103,7 @@ void add_drift(Plan& plan, Record const& previous)
 
 LinkQuestion Plan::link_question() const
 {
-    LinkQuestion question{.record = record, .queues = queues, .sites = {}, .password = password};
+    LinkQuestion question{.record = record, .queues = queues, .sites = {}, .passwords = passwords};
     question.sites.at(record.active) = &active;
     question.sites.at(record.standby()) = &standby;
     return question;
@@ -125,8 +125,12 @@ Plan plan_of(Record const& record, SiteFacts active, SiteFacts standby)
     DefinitionQuestion const question{plan.active, plan.standby, plan.record, &record};
     plan.definitions = plan_definitions(question);
     plan.drift = lasting_differences(plan.definitions, question);
-    for (auto const& password : {link_password(plan.standby), link_password(plan.active), base::random_word(32)}) {
-        plan.password = plan.password.empty() ? password : plan.password;
+    for (auto const& vhost : plan.record.vhosts) {
+        auto& password = plan.passwords[vhost];
+        for (auto const& one :
+             {link_password(plan.standby, vhost), link_password(plan.active, vhost), base::random_word(32)}) {
+            password = password.empty() ? one : password;
+        }
     }
     plan.links = plan_links(plan.link_question());
     add_drift(plan, record);

@@ -12,7 +12,7 @@ struct Plan {
     SiteFacts standby{};
     std::vector<QueueCoverage> queues{};
     DefinitionPlan definitions{};
-    std::string password{};
+    std::map<std::string, std::string> passwords{}; ///< of the link users, by vhost
     std::vector<LinkChange> links{};
     std::vector<Permission> revoked{};         ///< at the standby
     std::vector<std::string> drift{};          ///< the objects that are not as they should be, without orphaned buffers
@@ -31,7 +31,7 @@ struct Plan {
 };
 
 /// `record` is the one so far, with the patterns and members that are wanted. Its vhosts and permissions are brought up
-/// to date. Pure but for the password of a first setup.
+/// to date. Pure but for the passwords of new link users.
 Plan plan_of(Record const& record, SiteFacts active, SiteFacts standby);
 
 /// "a", "a and 3 more".

@@ -381,7 +381,7 @@ std::vector<LinkChange> plan_removal(Pair& pair)
         }
     }
     require_no_late_messages(pair, facts.at(record.active));
-    return plan_links({.record = {}, .queues = {}, .sites = sites, .password = {}});
+    return plan_links({.record = {}, .queues = {}, .sites = sites, .passwords = {}});
 }
 
 bool apply_removal(Pair& pair, std::vector<LinkChange> const& changes, HostsOf const& hosts_of)

@@ -97,7 +97,7 @@ private:
         for (auto const& change : plan.links) {
             if (change.is_orphan) {
                 m_status.orphans.push_back(change);
-            } else if (!change.deletes) {
+            } else if (!change.deletes && !change.is_upgrade) {
                 incomplete.emplace(change.vhost, change.queue);
             }
         }
@@ -116,6 +116,7 @@ private:
                 }
             }
         }
+        m_status.shares_link_user = has_shared_link_user(m_active) || has_shared_link_user(m_standby);
         m_status.drift = std::move(plan.drift);
         m_status.emptied_vhosts = std::move(plan.emptied_vhosts);
     }

@@ -65,7 +65,8 @@ struct Status {
     std::vector<std::pair<std::string, QueueKey>>
         unrouted{}; ///< sites and their queues of this kind that hold messages
     std::optional<TrimReport> trim{};
-    bool is_trimming = false; ///< an instance of `site run` has the lock
+    bool is_trimming = false;      ///< an instance of `site run` has the lock
+    bool shares_link_user = false; ///< see has_shared_link_user()
     std::string probe_failure{};
 
     /// Why `site run` keeps copies that may no longer be needed; empty if it has not said.
