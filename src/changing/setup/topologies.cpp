@@ -1,6 +1,7 @@
 #include "setup/topologies.hpp"
 
 #include "base/json.hpp"
+#include "management/site_objects.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -153,11 +154,15 @@ std::set<Identity> auto_deleted(Desired const& state, std::set<Identity> const& 
     }
     std::set<Identity> gone;
     std::set<std::string> vhosts;
-    for (auto const& object : state.objects) {
-        if (object.id.kind == Kind::exchange && field_of(object, "auto_delete") == "true" &&
-            by_vhost.contains(object.id.vhost) && !deleted.contains(object.id)) {
-            gone.insert(object.id);
-            vhosts.insert(object.id.vhost);
+    for (auto const* const objects : {&state.objects, &state.unmanaged}) {
+        for (auto const& object : *objects) {
+            bool const matters = objects == &state.objects || (object.id.kind == Kind::exchange &&
+                                                               management::is_site_object(object.id.names.front()));
+            if (matters && object.id.kind == Kind::exchange && field_of(object, "auto_delete") == "true" &&
+                by_vhost.contains(object.id.vhost) && !deleted.contains(object.id)) {
+                gone.insert(object.id);
+                vhosts.insert(object.id.vhost);
+            }
         }
     }
     for (auto& [vhost, rest] : topologies_of(state, vhosts, {})) {

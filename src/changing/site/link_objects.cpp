@@ -46,8 +46,16 @@ void add_path(LinkObjects& objects, QueueCoverage const& covered, Slot slot, std
          Stage::declare,
          name});
     fanout_to(outgoing, buffer);
+    if (!covered.uses_extra_bcc) {
+        objects.exchanges.push_back({{.name = tap_exchange(name),
+                                      .auto_delete = true,
+                                      .arguments = {{"alternate-exchange", json_of(outgoing)}}},
+                                     Stage::declare,
+                                     name});
+        objects.bindings.push_back({{tap_exchange(name), {Kind::queue, name}, k_site_name}, Stage::bind, name});
+    }
     for (auto tap : covered.bindings) {
-        tap.destination = {Kind::exchange, outgoing};
+        tap.destination = {Kind::exchange, tap_exchange(name)};
         objects.bindings.push_back({std::move(tap), Stage::tap, name});
     }
 

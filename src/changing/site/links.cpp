@@ -6,6 +6,7 @@
 #include "setup/ownership.hpp"
 #include "site/extra_bcc.hpp"
 #include "site/link_objects.hpp"
+#include "site/taps.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -82,6 +83,7 @@ public:
                                                             : VhostFacts{std::make_shared<topology::Model const>(
                                                                   topology::Topology{m_site.state.version, vhost})};
             auto const wanted = is_covered() ? link_objects(m_question, m_slot, vhost) : LinkObjects{};
+            find_owners();
             plan_access();
             plan_policies(wanted, *facts.model);
             plan_queues(wanted, facts);
@@ -115,6 +117,33 @@ private:
         change.deletes = true;
         change.request = {.method = "DELETE", .path = std::move(path), .repeatable = true};
         return change;
+    }
+
+    /// A queue has a link as long as either site has its copy queue.
+    void find_owners()
+    {
+        m_owners.clear();
+        for (auto const* const site : m_question.sites) {
+            if (site == nullptr || !site->vhosts.contains(m_vhost)) {
+                continue;
+            }
+            for (auto const& queue : site->vhosts.at(m_vhost).model->topology().queues) {
+                if (auto const owner = original_queue(queue.name); !owner.empty()) {
+                    for (auto const& name : {copy_queue(owner), expired_queue(owner), inlet_exchange(owner),
+                                             tap_exchange(owner), link_exchange(0, owner), link_exchange(1, owner)}) {
+                        m_owners[name] = owner;
+                    }
+                }
+            }
+        }
+    }
+
+    /// The application's queue whose link has this queue or exchange; empty if there is none.
+    std::string owner_of(std::string const& name) const
+    {
+        auto const start = name.starts_with(k_buffer_prefix) ? name.find(k_site_name) : 0;
+        auto const found = m_owners.find(start == 0 ? name : name.substr(start, name.rfind(" -> ") - start));
+        return found == m_owners.end() ? "" : found->second;
     }
 
     void plan_cluster()
@@ -232,6 +261,7 @@ private:
                 auto& change = remove(queue.name == k_anchor ? Stage::clean_up : Stage::delete_queues,
                                       title_of(topology::Object{topology::Kind::queue, queue.name}),
                                       management::queue_path(m_vhost, queue.name));
+                change.queue = owner_of(queue.name);
                 change.messages = total_of(facts.readings, queue.name);
                 change.replicated_queue = queue.type == "classic" ? "" : queue.name;
                 change.is_orphan =
@@ -251,17 +281,22 @@ private:
         for (auto const& [exchange, stage, original] : wanted.exchanges) {
             names.insert(exchange.name);
             if (model.exchange(exchange.name) == nullptr) {
-                put(stage, title(exchange.name),
-                    {path(exchange.name),
-                     {{"type", exchange.type}, {"durable", true}, {"arguments", arguments_json(exchange.arguments)}}})
-                    .queue = original;
+                auto& change = put(stage, title(exchange.name),
+                                   {path(exchange.name),
+                                    {{"type", exchange.type},
+                                     {"durable", true},
+                                     {"auto_delete", exchange.auto_delete},
+                                     {"arguments", arguments_json(exchange.arguments)}}});
+                change.queue = original;
+                change.is_upgrade = exchange.name == tap_exchange(original) && has_inlet(model, original);
             }
         }
         for (auto const& exchange : model.topology().exchanges) {
             if (management::is_site_object(exchange.name) && !names.contains(exchange.name)) {
                 bool const is_federated = exchange.name.starts_with(link_exchange(other_slot(m_slot), ""));
                 remove(is_federated ? Stage::stop_links : Stage::delete_exchanges, title(exchange.name),
-                       path(exchange.name));
+                       path(exchange.name))
+                    .queue = owner_of(exchange.name);
             }
         }
     }
@@ -280,22 +315,40 @@ private:
         for (auto const& binding : model.topology().bindings) {
             existing.emplace(key_of(binding), &binding);
         }
-        std::map<topology::Object, std::string> tapped;
+        auto const is_tapped = [&](topology::Binding const& binding, std::string const& queue) {
+            return std::ranges::any_of(taps_of(model, m_slot, queue),
+                                       [&](auto const* tap) { return match_alike(*tap, binding); });
+        };
+        std::set<std::string> linked;
+        std::set<BindingKey> moved_taps;
         for (auto const& [binding, stage, original] : wanted.bindings) {
-            if (!original.empty()) {
-                tapped[{topology::Kind::exchange, link_exchange(m_slot, original)}] = original;
+            linked.insert(original);
+            if (stage == Stage::tap) {
+                moved_taps.emplace(binding.source,
+                                   topology::Object{topology::Kind::exchange, link_exchange(m_slot, original)},
+                                   binding.routing_key, binding.arguments);
             }
             if (existing.erase(key_of(binding)) == 0) {
-                add_binding(stage, binding).queue = original;
+                auto& change = add_binding(stage, binding);
+                change.queue = original;
+                change.is_upgrade =
+                    has_inlet(model, original) &&
+                    (binding.source == tap_exchange(original) || (stage == Stage::tap && is_tapped(binding, original)));
             }
         }
         for (auto const& [key, binding] : existing) {
-            if (auto const original = tapped.find(binding->destination); original != tapped.end()) {
+            auto const& destination = binding->destination;
+            auto const owner = destination.kind == topology::Kind::exchange ? owner_of(destination.name) : "";
+            bool const feeds_link = !owner.empty() && (destination.name == tap_exchange(owner) ||
+                                                       destination.name == link_exchange(m_slot, owner));
+            // The taps of a deleted queue go before its link, which still has to bring over what they took.
+            bool const is_stale = linked.contains(owner) ||
+                                  (model.queue(owner) == nullptr && !management::is_site_object(binding->source));
+            if ((feeds_link && is_stale) || is_mark(*binding)) {
                 auto& change = add_binding(Stage::unbind, *binding);
                 change.deletes = true;
-                change.queue = original->second;
-            } else if (is_mark(*binding)) {
-                add_binding(Stage::unbind, *binding).deletes = true;
+                change.queue = is_mark(*binding) ? destination.name : owner;
+                change.is_upgrade = moved_taps.contains(key);
             }
         }
     }
@@ -305,6 +358,7 @@ private:
     SiteFacts const& m_site;
     std::vector<LinkChange>& m_changes;
     std::string m_vhost;
+    std::map<std::string, std::string> m_owners; ///< see owner_of()
 };
 
 } // namespace
@@ -329,39 +383,6 @@ std::string link_password(SiteFacts const& site, std::string const& vhost)
 bool has_shared_link_user(SiteFacts const& site)
 {
     return setup::find_anywhere(site.state.setup, {.kind = setup::Kind::user, .names = {k_site_name}}) != nullptr;
-}
-
-TapChanges tap_changes(topology::Model const& model, std::string const& link, QueueCoverage const* queue)
-{
-    topology::Object const destination{topology::Kind::exchange, link};
-    std::map<BindingKey, topology::Binding> wanted;
-    for (auto tap : queue != nullptr ? queue->bindings : std::vector<topology::Binding>{}) {
-        tap.destination = destination;
-        wanted.emplace(key_of(tap), tap);
-    }
-    TapChanges changes;
-    for (auto const* const tap : model.bindings_to(destination)) {
-        if (wanted.erase(key_of(*tap)) == 0 && !management::is_site_object(tap->source)) {
-            changes.stale.push_back(*tap);
-        }
-    }
-    for (auto& entry : wanted) {
-        changes.missing.push_back(std::move(entry.second));
-    }
-    return changes;
-}
-
-bool is_tapped_exactly(topology::Model const& model, Slot slot, std::string const& queue)
-{
-    auto const sources = [&](topology::Object const& destination) {
-        std::set<BindingKey> keys;
-        for (auto const* const binding : model.bindings_to(destination)) {
-            keys.emplace(binding->source, topology::Object{}, binding->routing_key, binding->arguments);
-        }
-        return keys;
-    };
-    auto const taps = sources({topology::Kind::exchange, link_exchange(slot, queue)});
-    return has_extra_bcc(model, queue) ? taps.empty() : taps == sources({topology::Kind::queue, queue});
 }
 
 } // namespace rmqha::site

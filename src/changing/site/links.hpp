@@ -55,18 +55,6 @@ std::string link_password(SiteFacts const& site, std::string const& vhost);
 /// Whether the site has the link user that releases up to 0.6.0 shared among all vhosts. Pure.
 bool has_shared_link_user(SiteFacts const& site);
 
-/// What would make a queue's link get the same messages as the queue, which may have been deleted.
-struct TapChanges {
-    std::vector<topology::Binding> missing{};
-    std::vector<topology::Binding> stale{};
-};
-
-/// `queue` is null if there is none of that name. Pure.
-TapChanges tap_changes(topology::Model const& model, std::string const& link, QueueCoverage const* queue);
-
-/// Whether the queue and its link get the same messages. Pure.
-bool is_tapped_exactly(topology::Model const& model, Slot slot, std::string const& queue);
-
 /// Of our policies. One of the operator's that reaches it could put limits on the copies.
 inline constexpr int k_policy_priority = 1'000'000;
 

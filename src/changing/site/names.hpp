@@ -14,9 +14,9 @@ namespace rmqha::site {
 
 // What carries the messages of one queue to the other site. Both directions are in place all the time.
 //
-//     active    the queue's bindings --> link exchange --> buffer
-//                                                            | federation link
-//     standby   copy queue <-- link exchange <---------------'
+//     active    the queue's bindings --> tap exchange --> link exchange --> buffer
+//                                                                             | federation link
+//     standby   copy queue <-- link exchange <--------------------------------'
 //                   | at a switch
 //                   '--> inlet --> the queue, and the link exchange of the other direction
 //
@@ -80,6 +80,14 @@ inline std::string link_name(std::string const& queue)
 inline std::string link_exchange(Slot source, std::string const& queue)
 {
     return std::string(k_link_prefix) + std::to_string(source + 1) + "." + link_name(queue);
+}
+
+/// Auto-delete, and bound to the queue alone, so the broker deletes it and its taps together with the queue. That
+/// binding matches nothing: messages go on by its alternate exchange. Releases up to 0.6.0 bound the taps to the link
+/// exchange.
+inline std::string tap_exchange(std::string const& queue)
+{
+    return "rmqha.site.tap." + queue;
 }
 
 /// The name is the federation plugin's.

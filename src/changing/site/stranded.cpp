@@ -12,7 +12,7 @@
 namespace rmqha::site {
 namespace {
 
-/// The part of the site's definitions that declares these queues and binds them.
+/// The part of the site's definitions that declares these queues and binds them, also to their links.
 std::string definitions_of_queues(Site& site, std::vector<QueueKey> const& queues)
 {
     using management::text;
@@ -29,6 +29,16 @@ std::string definitions_of_queues(Site& site, std::vector<QueueKey> const& queue
         return chosen;
     };
     nlohmann::json part{{"queues", list("queues", "name")}, {"bindings", list("bindings", "destination")}};
+    auto& exchanges = part["exchanges"] = nlohmann::json::array();
+    for (auto const& [vhost, queue] : queues) {
+        auto const names_tap = [&](nlohmann::json const& one, char const* key) {
+            return text(one, "vhost") == vhost && text(one, key) == tap_exchange(queue);
+        };
+        std::ranges::copy_if(all.value("exchanges", nlohmann::json::array()), std::back_inserter(exchanges),
+                             [&](auto const& one) { return names_tap(one, "name"); });
+        std::ranges::copy_if(all.value("bindings", nlohmann::json::array()), std::back_inserter(part["bindings"]),
+                             [&](auto const& one) { return names_tap(one, "destination"); });
+    }
     if (part["queues"].size() != queues.size()) {
         site.api().fail(management::unreadable("definitions with all queues"), site.title());
     }

@@ -5,6 +5,7 @@
 #include "output/console.hpp"
 #include "site/copy_headers.hpp"
 #include "site/extra_bcc.hpp"
+#include "site/taps.hpp"
 #include "transfer/move.hpp"
 
 #include <algorithm>
@@ -46,8 +47,22 @@ void TapKeeper::follow(topology::Model const& model, QueueCoverage const* queue,
     auto const link = link_exchange(m_pair.record().active, m_queue);
     bool const is_for_setup = queue != nullptr && (queue->uses_extra_bcc || has_extra_bcc(model, m_queue) ||
                                                    (queue->bindings.empty() && queue->gap != Gap::default_exchange));
-    auto const changes =
-        is_for_setup || model.exchange(link) == nullptr ? TapChanges{} : tap_changes(model, link, queue);
+    struct {
+        std::vector<topology::Binding> missing, stale;
+    } changes;
+    if (!is_for_setup && model.exchange(link) != nullptr) {
+        auto const taps = taps_of(model, m_pair.record().active, m_queue);
+        for (auto tap : queue != nullptr ? queue->bindings : std::vector<topology::Binding>{}) {
+            tap.destination = {topology::Kind::exchange,
+                               model.exchange(tap_exchange(m_queue)) != nullptr ? tap_exchange(m_queue) : link};
+            if (std::ranges::none_of(taps, [&](auto const* one) { return match_alike(*one, tap); })) {
+                changes.missing.push_back(tap);
+            }
+        }
+        for (auto const* const tap : stale_taps(model, m_pair.record().active, m_queue)) {
+            changes.stale.push_back(*tap);
+        }
+    }
     if (!changes.stale.empty()) {
         m_deleted = base::k_never;
         m_last_copy.reset();

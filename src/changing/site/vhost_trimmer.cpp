@@ -4,6 +4,7 @@
 #include "release/features.hpp"
 #include "site/links.hpp"
 #include "site/proof.hpp"
+#include "site/taps.hpp"
 #include "topology/collect.hpp"
 #include "transfer/room.hpp"
 

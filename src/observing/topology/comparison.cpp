@@ -1,3 +1,4 @@
+#include "management/site_objects.hpp"
 #include "topology/dead_letters.hpp"
 #include "topology/difference.hpp"
 
@@ -151,7 +152,8 @@ private:
         auto const* const next = m_after.exchange(exchange.name);
         auto const before = m_before.behavior(exchange);
         if (next == nullptr) {
-            if (exchange.auto_delete && !m_before.bindings_from(exchange.name).empty()) {
+            if (exchange.auto_delete && !management::is_site_object(exchange.name) &&
+                !m_before.bindings_from(exchange.name).empty()) {
                 m_found.push_back(
                     {.object = object,
                      .key = "auto-delete",
