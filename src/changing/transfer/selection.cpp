@@ -108,6 +108,13 @@ Selection::Selection(std::vector<std::string> conditions) : m_texts(std::move(co
     }
 }
 
+Selection Selection::by(std::function<bool(MessageView const&)> predicate)
+{
+    Selection selection;
+    selection.m_predicate = std::move(predicate);
+    return selection;
+}
+
 Selection::Condition Selection::parse(std::string_view text)
 {
     auto const at = std::min(text.find_first_of("=!~<>"), text.size());
@@ -196,6 +203,9 @@ std::optional<bool> Selection::holds(Condition const& condition, MessageField::V
 
 Match Selection::match(MessageView const& message) const
 {
+    if (m_predicate && !m_predicate(message)) {
+        return Match::no;
+    }
     auto result = Match::yes;
     for (auto const& condition : m_conditions) {
         constexpr std::size_t k_largest_unpacked = 64U << 20U;

@@ -4,6 +4,7 @@
 #include "transfer/message_field.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -36,8 +37,11 @@ public:
     /// Throws Error(usage).
     explicit Selection(std::vector<std::string> conditions);
 
+    /// For rmqha's own moves. The function sees each delivery once, in order.
+    static Selection by(std::function<bool(MessageView const&)> predicate);
+
     /// Whether it has no condition, and so selects every message.
-    bool empty() const noexcept { return m_conditions.empty(); }
+    bool empty() const noexcept { return m_conditions.empty() && !m_predicate; }
     std::vector<std::string> const& texts() const noexcept { return m_texts; }
     std::vector<Condition> const& conditions() const noexcept { return m_conditions; }
     Match match(MessageView const& message) const;
@@ -50,6 +54,7 @@ private:
 
     std::vector<std::string> m_texts;
     std::vector<Condition> m_conditions;
+    std::function<bool(MessageView const&)> m_predicate;
 };
 
 /// The warning for messages that are Match::undecided. Pure.
