@@ -159,6 +159,13 @@ std::string site_plan_page(site::Plan const& plan, std::vector<topology::Differe
     } else if (plan.changes_record) {
         page += "\nThe permissions and settings that are stored for a switch need an update.\n";
     }
+    for (auto const& entry : plan.unbound) {
+        page += site_paragraph(
+            fmt::format("{} or a binding of it was deleted. Copies that may have no original are kept in {}.",
+                        site::queue_title(entry.first.first, entry.first.second),
+                        site::unrouted_queue(entry.first.second)),
+            layout, 2);
+    }
     for (auto const& obstacle : plan.obstacles) {
         page += "\n" +
                 site_paragraph(fmt::format("not possible: {}: {}. {}", obstacle.object, obstacle.reason, obstacle.way),

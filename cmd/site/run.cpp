@@ -20,7 +20,7 @@ base::ExitCode run_site(Context& context, SiteRunOptions const& options)
     if (options.trim.interval < std::chrono::seconds(1) || options.trim.interval > std::chrono::minutes(1)) {
         throw base::Error(base::ExitCode::usage, "--interval: must be between 1s and 1m");
     }
-    site::Pair pair(context, checked(context, options.names), "site run");
+    site::Pair pair(context, checked(context, options.names), site::k_run_command);
     for (auto* const site : {&pair.active(), &pair.standby()}) {
         session::require_tag(site->session(), site->title(), "administrator");
     }
@@ -46,7 +46,8 @@ base::ExitCode run_site(Context& context, SiteRunOptions const& options)
 void add_site_run(Command site)
 {
     auto options = std::make_shared<SiteRunOptions>();
-    auto const command = site.add_command("run", "Keep deleting the copies that are no longer needed");
+    auto const command =
+        site.add_command("run", "Keep the standby in step, and delete the copies that are no longer needed");
     add_pair(command, options->names);
     command.add_duration("--interval", options->trim.interval,
                          "time between checks of the active site, 1s to 1m (default 5s)");

@@ -7,6 +7,7 @@
 
 #include "base/units.hpp"
 #include "output/json.hpp"
+#include "site/removal.hpp"
 #include "site/setup.hpp"
 
 #include <fmt/format.h>
@@ -130,17 +131,13 @@ ExitStatus remove_pair(Context& context, site::PairNames const& names)
 {
     site::Pair pair(context, checked(context, names), "site remove");
     pair.refresh();
-    auto const changes = site::plan_removal(pair);
+    auto const removal = site::plan_removal(pair);
+    auto const& changes = removal.changes;
     std::vector<std::string> members;
     for (auto const* const one : {&pair.active(), &pair.standby()}) {
         if (pair.is_member(*one)) {
             members.push_back(one->name());
         }
-    }
-    if (!pair.is_member(pair.active())) {
-        context.console.warn(
-            pair.active().title() +
-            " is no longer part of the pair; if it was rebuilt, the copies are all that is left of its messages");
     }
     auto const queues = deleted_queues_text(changes);
     auto const what =
@@ -158,10 +155,11 @@ ExitStatus remove_pair(Context& context, site::PairNames const& names)
                    true));
         return is_complete && !pair.failure(pair.standby()) ? ExitCode::ok : ExitCode::partial;
     };
-    return run_change(context, {.plan = [&] { return ChangePlan{.question = "delete " + what}; },
-                                .preview = [&] { return report(true); },
-                                .apply = [&] { return report(site::apply_removal(pair, changes, hosts_of)); },
-                                .cluster = pair_title(pair)});
+    return run_change(context,
+                      {.plan = [&] { return ChangePlan{.question = "delete " + what, .obstacles = removal.obstacles}; },
+                       .preview = [&] { return report(true); },
+                       .apply = [&] { return report(site::apply_removal(pair, changes, hosts_of)); },
+                       .cluster = pair_title(pair)});
 }
 
 void add_setup_options(Command command, SiteSetupOptions& options)
@@ -199,7 +197,7 @@ void add_site_setup(Command site)
     auto const setup = site.add_command("setup", "Copy definitions to the standby, and link the sites");
     add_setup_options(setup, *options);
     setup.set_examples(
-        {{"rmqha site setup --active east --standby west", "the first time, and after each change of definitions"},
+        {{"rmqha site setup --active east --standby west", "the first time, and for changes that need consent"},
          {"rmqha site setup --active east --standby west --vhosts '^shop$'", "only one vhost"},
          {"rmqha site setup --active east --standby west --extra-bcc '^celery$'", "cover an unchanged Celery"}});
     setup.set_action({needs::k_sites | Need::hosts, Effect::changes, Scope::sites}, set_up_sites, options);
@@ -211,6 +209,7 @@ void add_site_remove(Command site)
     auto const command = site.add_command("remove", "Delete the links, buffers and copies at both sites");
     add_pair(command, *names);
     command.set_examples({{"rmqha site remove --active east --standby west", "east goes on without a standby"}});
+    add_accept(command, {site::k_only_copies_key}, "also delete copies that may be all that is left of their messages");
     command.add_if_exists("pair");
     command.set_action({needs::k_sites | Need::hosts, Effect::changes, Scope::sites}, remove_pair, names);
 }

@@ -177,6 +177,7 @@ ordered_json site_status_json(SiteReport const& report)
          {"at_risk", count(status.total(&QueueStatus::lost))},
          {"repeats", count(status.total(&QueueStatus::repeated))},
          {"trimmed_at", status.trim ? ordered_json(base::format_time(status.trim->time)) : ordered_json()},
+         {"synced_at", status.synced ? ordered_json(base::format_time(*status.synced)) : ordered_json()},
          {"drift", output::or_null<ordered_json>(status.drift)},
          {"queues", queues},
          {"findings", findings}});

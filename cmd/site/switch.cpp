@@ -24,6 +24,18 @@ struct SiteSwitchOptions {
     bool resume = false;
 };
 
+std::string definitions_text(Context& context, std::optional<site::SyncReport> const& report)
+{
+    auto const age =
+        report ? base::format_duration(std::max<base::Duration>(context.clock.wall() - report->time, {})) + " old"
+               : "as old as the last setup or switch";
+    auto const text = fmt::format(
+        "Definitions: {}. A user, password or permission that was withdrawn since then is valid again.", age);
+    return report && !report->pending.empty()
+               ? fmt::format("{} Not carried over: {}.", text, site::first_and_more(report->pending))
+               : text;
+}
+
 std::string bounds_page(Context& context, site::Bounds const& bounds)
 {
     std::vector<std::string> lines;
@@ -46,6 +58,7 @@ std::string bounds_page(Context& context, site::Bounds const& bounds)
                               ? fmt::format("; the last backlog was {}", base::format_count(bounds.last_seen->backlog))
                               : "")
             : "Repeated: not known, as a copy queue does not answer.");
+    lines.push_back(definitions_text(context, bounds.definitions));
     if (bounds.running_links > 0) {
         lines.push_back(
             fmt::format("Caution: the site may be alive, and more copies may come. The standby reports {} to it.",
@@ -77,6 +90,9 @@ ordered_json switch_json(Context& context, site::Switch const& planned, site::Ou
     if (planned.bounds) {
         auto const& seen = planned.bounds->last_seen;
         bounds = {{"repeats_max", output::or_null<ordered_json>(planned.bounds->copies)},
+                  {"synced_at", planned.bounds->definitions
+                                    ? ordered_json(base::format_time(planned.bounds->definitions->time))
+                                    : ordered_json()},
                   {"running_links", planned.bounds->running_links},
                   {"redeclared_queues", planned.bounds->stranded.size()},
                   {"last_check", seen ? ordered_json{{"time", base::format_time(seen->time)},

@@ -13,6 +13,7 @@
 #include "site/site.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace rmqha::site {
 namespace {
@@ -40,8 +41,7 @@ bool is_shared(setup::Identity const& id, setup::Desired const& state, Definitio
 
 std::set<std::string> users_of(Record const& record, SiteFacts const& standby)
 {
-    std::set<std::string> users;
-    std::ranges::transform(record.permissions, std::inserter(users, users.end()), &Permission::user);
+    auto users = copied_users(record);
     users.erase(standby.user);
     return users;
 }
@@ -159,6 +159,49 @@ bool takes_non_durable_queues(SiteFacts const& site)
     return !release::has(site.state.version, release::Feature::denies_deprecated_features);
 }
 
+DefinitionPlan plan_access(DefinitionQuestion const& question)
+{
+    auto const users = users_of(question.record, question.standby);
+    auto const& there = question.standby.state.setup;
+    auto wanted = shared_part(question.active.state.setup, question, users);
+    wanted.objects.append_range(standby_objects(wanted, question));
+    std::erase_if(wanted.objects, [&](setup::Object const& object) {
+        auto const& id = object.id;
+        auto const is_there = [&](setup::Identity const& one) {
+            return setup::is_of_broker(one) || setup::find_anywhere(there, one) != nullptr;
+        };
+        if (id.kind != Kind::permission && id.kind != Kind::topic_permission) {
+            return id.kind != Kind::user;
+        }
+        return (id.kind == Kind::permission && id.names.front() == question.standby.user) ||
+               !is_there({.kind = Kind::vhost, .vhost = id.vhost}) ||
+               (!is_there(id) && !std::ranges::all_of(setup::needs_of(id), is_there));
+    });
+    std::ranges::sort(wanted.objects, {}, &setup::Object::id);
+    DefinitionPlan plan{.options = {.prune = true, .prune_cluster = true, .user = question.standby.user}};
+    plan.compared = setup::compare_setups({.objects = std::move(wanted.objects),
+                                           .vhosts = question.record.vhosts,
+                                           .kinds = {Kind::user, Kind::topic_permission}},
+                                          question.standby.state, plan.options);
+    return plan;
+}
+
+setup::Desired watched_part(SiteFacts const& active, Record record)
+{
+    auto const& all = active.state.setup;
+    record.vhosts = matching_vhosts(all, record);
+    auto part = shared_part(all, {active, active, record, &record}, {});
+    std::ranges::copy_if(all.objects, std::back_inserter(part.objects), [&](setup::Object const& one) {
+        return one.id.kind == Kind::user ||
+               ((one.id.kind == Kind::permission || one.id.kind == Kind::topic_permission) &&
+                record.vhosts.contains(one.id.vhost));
+    });
+    std::ranges::copy_if(all.unmanaged, std::back_inserter(part.objects), [](setup::Object const& one) {
+        return one.id.kind == Kind::binding && one.id.names.front().starts_with(inlet_exchange(""));
+    });
+    return part;
+}
+
 DefinitionPlan plan_definitions(DefinitionQuestion const& question)
 {
     auto const& [active, standby, record, previous] = question;
@@ -204,6 +247,64 @@ std::vector<std::string> lasting_differences(DefinitionPlan const& plan, Definit
         titles.push_back(policy::title_of(policy::subject(change)));
     }
     std::ranges::transform(plan.compared.plan.obstacles, std::back_inserter(titles), &setup::Obstacle::object);
+    return titles;
+}
+
+std::vector<std::string> leave_out(DefinitionPlan& plan, SiteFacts const& standby, ChangeFilter const& is_left_out)
+{
+    auto const whole = std::move(plan.compared);
+    auto wanted = whole.desired;
+    std::vector<std::string> titles;
+    std::set<setup::Identity> left_out;
+    std::set<setup::Identity> missing;
+    std::map<setup::Identity, setup::Object> kept;
+    for (auto const& change : whole.plan.changes) { // bindings come after their ends
+        auto const& id = subject(change);
+        if (is_left_out.object(change) ||
+            std::ranges::any_of(setup::needs_of(id), [&](auto const& end) { return missing.contains(end); })) {
+            titles.push_back(title_of(id));
+            left_out.insert(id);
+            if (change.action == setup::Action::make) {
+                missing.insert(id);
+            } else {
+                kept[id] = change.before;
+            }
+        }
+    }
+    for (auto const& object : standby.state.setup.objects) { // a queue that stays keeps its bindings
+        auto const ends = setup::needs_of(object.id);
+        if (object.id.kind == Kind::binding && left_out.contains(ends.back()) &&
+            setup::find_object(wanted.objects, ends.back()) == nullptr) {
+            kept[object.id] = object;
+            if (auto const* const source = setup::find_object(standby.state.setup.objects, ends.front());
+                source != nullptr && setup::find_object(wanted.objects, source->id) == nullptr) {
+                kept[source->id] = *source;
+            }
+        }
+    }
+    std::erase_if(wanted.objects, [&](setup::Object const& one) { return left_out.contains(one.id); });
+    wanted.objects.append_range(kept | std::views::values);
+    std::ranges::sort(wanted.objects, {}, &setup::Object::id);
+    for (auto const& change : whole.policies.changes) {
+        if (is_left_out.policy(change)) {
+            auto const& one = policy::subject(change);
+            titles.push_back(policy::title_of(one));
+            std::erase_if(wanted.policies.policies,
+                          [&](auto const& other) { return policy::identity_of(other) == policy::identity_of(one); });
+            if (change.kind != policy::ChangeKind::make) {
+                wanted.policies.policies.push_back(change.before);
+            }
+        }
+    }
+    plan.compared = setup::compare_setups(std::move(wanted), standby.state, plan.options);
+    plan.compared.inspected_vhosts = whole.inspected_vhosts;
+    std::map<setup::Identity, topology::Count> counts;
+    for (auto const& change : whole.plan.changes) {
+        counts.emplace(subject(change), change.messages);
+    }
+    for (auto& change : plan.compared.plan.changes) {
+        change.messages = counts[subject(change)];
+    }
     return titles;
 }
 

@@ -29,6 +29,7 @@ Bounds bounds_of(Handover const& handover)
     auto const facts = inspect_all(handover.to, handover.pair.record());
     Bounds bounds{.copies = count_copies(facts),
                   .last_seen = read_trim_report(handover.to, handover.pair.record().epoch),
+                  .definitions = read_sync_report(handover.to, handover.pair.record().epoch),
                   .stranded = stranded_queues(handover.to, facts, handover.pair.record())};
     if (auto const links = get_links(handover.to, handover.pair.slot_of(handover.from))) {
         bounds.running_links = static_cast<std::size_t>(

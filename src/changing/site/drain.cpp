@@ -113,7 +113,11 @@ std::vector<Route> routes_of_copies(SiteFacts const& site)
     for (auto const& [name, vhost] : site.vhosts) {
         for (auto const& queue : vhost.model->topology().queues) {
             if (auto const original = original_queue(queue.name); !original.empty()) {
-                routes.push_back({name, queue.name, original});
+                bool const is_deleted = vhost.model->queue(original) == nullptr;
+                routes.push_back({.vhost = name,
+                                  .from = queue.name,
+                                  .to = is_deleted ? unrouted_queue(original) : original,
+                                  .declares_target = is_deleted});
             }
         }
     }
@@ -129,10 +133,7 @@ void Drain::move(Route const& route)
 {
     auto& console = m_source.session().console;
     if (route.declares_target) {
-        m_target.call(route.vhost, [&](amqp::Channel& channel, base::TimePoint deadline) {
-            channel.declare_queue({.name = route.to, .arguments = {{"x-queue-type", {std::string("quorum")}}}},
-                                  deadline);
-        });
+        m_target.declare_quorum_queue(route.vhost, route.to);
     }
     transfer::Move move(m_source.session(route.vhost), m_target.session(route.vhost),
                         {.from = route.from,

@@ -16,7 +16,7 @@ struct Route {
 /// From the applications' queues to those of the same names at the other site. Pure.
 std::vector<Route> routes_between(std::vector<QueueCoverage> const& queues);
 
-/// From the copy queues of a site to its applications' queues. Pure.
+/// From the copy queues of a site to its applications' queues, or else to the unrouted queues. Pure.
 std::vector<Route> routes_of_copies(SiteFacts const& site);
 
 /// Empties queues into others. A message leaves its queue only after the target has confirmed it.

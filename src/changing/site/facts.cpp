@@ -17,6 +17,25 @@
 
 namespace rmqha::site {
 
+std::set<std::string> matching_vhosts(setup::Desired const& definitions, Record const& record)
+{
+    policy::Pattern const pattern(record.vhost_pattern);
+    auto vhosts = setup::vhosts_of(definitions);
+    std::erase_if(vhosts, [&](auto const& vhost) { return !pattern.matches(vhost); });
+    return vhosts;
+}
+
+bool has_user(setup::Desired const& definitions, std::string const& name)
+{
+    return setup::find_object(definitions.objects, {.kind = setup::Kind::user, .names = {name}}) != nullptr;
+}
+
+topology::Queue const* find_queue(SiteFacts const& site, std::string const& vhost, std::string const& queue)
+{
+    auto const found = site.vhosts.find(vhost);
+    return found == site.vhosts.end() ? nullptr : found->second.model->queue(queue);
+}
+
 SiteFacts inspect(Site& site, Record const& record)
 {
     auto const overview = site.api().get(management::path::k_overview, management::read_overview, site.title());

@@ -29,6 +29,14 @@ struct SiteFacts {
     std::map<std::string, VhostFacts> vhosts{}; ///< only those in which `user` has all permissions
 };
 
+/// The vhosts of these definitions that the record's pattern matches. Pure.
+std::set<std::string> matching_vhosts(setup::Desired const& definitions, Record const& record);
+
+bool has_user(setup::Desired const& definitions, std::string const& name);
+
+/// Null if the site has no such queue, or the vhost was not inspected.
+topology::Queue const* find_queue(SiteFacts const& site, std::string const& vhost, std::string const& queue);
+
 /// Looks into the vhosts of the record, and those that its pattern matches. Throws Error.
 SiteFacts inspect(Site& site, Record const& record);
 

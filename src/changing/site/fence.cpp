@@ -50,6 +50,14 @@ std::string permission_title(Permission const& permission)
     return fmt::format(R"(permissions of "{}" in vhost "{}")", permission.user, permission.vhost);
 }
 
+void revoke(Site& site, Permission const& permission)
+{
+    site.send({.method = "DELETE",
+               .path = management::path_of("/api/permissions", permission.vhost, permission.user),
+               .repeatable = true},
+              permission_title(permission));
+}
+
 /// Shovels and federation links on the broker itself have no socket, and are named after their process.
 bool is_internal(flow::Connection const& connection)
 {
@@ -213,10 +221,7 @@ void fence(Site& site, FenceScope const& scope)
         if (user != users.end() && std::ranges::count(user->tags, "monitoring") > 0) {
             grant(site, {.vhost = permission.vhost, .user = permission.user});
         } else {
-            site.send({.method = "DELETE",
-                       .path = management::path_of("/api/permissions", permission.vhost, permission.user),
-                       .repeatable = true},
-                      permission_title(permission));
+            revoke(site, permission);
         }
     }
     close_clients(site, scope, users_of(open));
@@ -228,12 +233,12 @@ void fence(Site& site, FenceScope const& scope)
     close_clients(site, scope, users_of(open)); // those that were logging in meanwhile
 }
 
-std::set<std::string> unfence(Site& site, FenceScope const& scope, std::vector<Permission> const& permissions)
+std::set<std::string> unfence(Site& site, FenceScope const& scope, Record const& record)
 {
     auto const users = get_users(site);
     std::set<std::string> missing;
     std::set<Permission> granted;
-    for (auto const& permission : permissions) {
+    for (auto const& permission : record.permissions) {
         if (std::ranges::count(users, permission.user, &management::User::name) == 0) {
             missing.insert(permission.user);
         } else if (scope.includes(permission.vhost, permission.user)) {
@@ -241,8 +246,12 @@ std::set<std::string> unfence(Site& site, FenceScope const& scope, std::vector<P
             granted.insert(permission);
         }
     }
+    auto const copied = copied_users(record);
     for (auto const& permission : get_permissions(site)) {
-        granted.erase(permission);
+        if (granted.erase(permission) == 0 && scope.includes(permission.vhost, permission.user) &&
+            copied.contains(permission.user) && !gives_access(permission)) {
+            revoke(site, permission); // an empty one, which the standby had all along
+        }
     }
     if (!granted.empty()) {
         base::fail(base::ExitCode::partial, "{}: the {} are not in force", site.title(),

@@ -43,8 +43,9 @@ void fence(Site& site, FenceScope const& scope);
 /// What closing the connections of a fence costs their clients, each time that it is called. `site` must outlive it.
 std::function<safety::Harms()> harms_of_fence(Site& site, FenceScope scope);
 
-/// Grants the permissions, and reads them back. Returns the users that the site does not have. Throws Error.
-std::set<std::string> unfence(Site& site, FenceScope const& scope, std::vector<Permission> const& permissions);
+/// Gives the record's users its permissions and no others, and reads them back. Returns the users that the site does
+/// not have. Throws Error.
+std::set<std::string> unfence(Site& site, FenceScope const& scope, Record const& record);
 
 /// Connections of applications, each in words: `10.0.0.7 as "shop"`.
 struct Clients {

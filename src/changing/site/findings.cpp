@@ -112,7 +112,8 @@ private:
                  "if they are: " + command("switch --disaster --force")});
         }
         if (m_status.drift && !m_status.drift->empty()) {
-            add({"SITE-DRIFT", Severity::warning, "definitions", "not up to date: " + first_and_more(*m_status.drift),
+            add({"SITE-DRIFT", Severity::warning, "definitions",
+                 "not up to date: " + first_and_more(m_status.pending.empty() ? *m_status.drift : m_status.pending),
                  command("setup")});
         }
         if (m_status.shares_link_user) {
@@ -133,9 +134,9 @@ private:
         }
         for (auto const& [site, queue] : m_status.unrouted) {
             add({"SITE-UNROUTED", Severity::warning, health::Object::of_queue(queue.first, queue.second),
-                 "its messages came just after a binding was deleted, and may have reached no other queue",
-                 fmt::format("move or purge them after: rmqha --context {} --vhost {} queue inspect {}",
-                             base::shell_word(site), base::shell_word(queue.first), base::shell_word(queue.second))});
+                 "its messages were in a queue that was deleted, or came just after a binding was; no other queue may "
+                 "have them",
+                 "purge it, or: " + move_back_command({site, m_status.active.name}, queue, "QUEUE")});
         }
     }
 

@@ -7,7 +7,6 @@ namespace rmqha::site {
 namespace {
 
 constexpr std::uint16_t k_window = 2000;
-constexpr std::size_t k_most_keys = 100;
 
 } // namespace
 
@@ -61,9 +60,6 @@ void Holder::on_delivery(amqp::Delivery&& delivery)
         m_last_of_other_priority = m_last;
     }
     m_distinct += !delivery.redelivered && is_first_copy(properties) ? 1U : 0U;
-    if (m_keys && m_keys->insert(delivery.routing_key).second && m_keys->size() > k_most_keys) {
-        m_keys.reset();
-    }
     m_last = delivery.delivery_tag;
     if (auto const now = m_clock.now(); m_marks.empty() || m_marks.back().time < now) {
         m_marks.push_back({now + std::chrono::seconds(1)});

@@ -5,7 +5,6 @@
 #include <deque>
 #include <memory>
 #include <optional>
-#include <set>
 
 namespace rmqha::site {
 
@@ -34,9 +33,11 @@ public:
     /// Copies so far that came over the link, and are known to be no duplicates.
     std::uint64_t distinct() const { return m_distinct; }
     bool has_mixed_priorities() const { return m_last_of_other_priority > m_trimmed; }
-    /// The routing keys that have come since forget_keys(); nothing if there were too many.
-    std::optional<std::set<std::string>> const& keys() const { return m_keys; }
-    void forget_keys() { m_keys.emplace(); }
+    /// Call it when all copies so far are known to have had an original in the queue.
+    void note_routed() { m_routed = m_last; }
+    /// How many of those it still holds. They are the oldest.
+    std::uint64_t routed() const { return m_routed - std::min(m_routed, m_trimmed); }
+
     /// Copies that have not been delivered yet; nothing if the queue does not say.
     std::optional<std::uint64_t> waiting();
 
@@ -63,10 +64,10 @@ private:
     base::Clock const& m_clock;
     std::string m_consumer;
     std::deque<Window> m_full;
-    std::optional<std::set<std::string>> m_keys{std::in_place};
     bool m_cancelled = false;
     std::deque<Mark> m_marks;
     std::uint64_t m_last = 0; ///< delivery tags
+    std::uint64_t m_routed = 0;
     std::uint64_t m_finished = 0;
     std::uint64_t m_trimmed = 0;
     std::uint64_t m_subscribed_at = 0;

@@ -256,7 +256,7 @@ private:
         }
         for (auto const& queue : facts.model->topology().queues) {
             bool const is_buffer = queue.name.starts_with(k_buffer_prefix);
-            bool const is_kept = is_covered() && queue.name.starts_with(k_unrouted_prefix);
+            bool const is_kept = !m_question.record.vhosts.empty() && is_kept_queue(queue.name);
             if (management::is_site_queue(queue.name) && !queue.exclusive && !is_kept && !names.contains(queue.name)) {
                 auto& change = remove(queue.name == k_anchor ? Stage::clean_up : Stage::delete_queues,
                                       title_of(topology::Object{topology::Kind::queue, queue.name}),

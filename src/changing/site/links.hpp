@@ -37,6 +37,7 @@ struct LinkChange {
     bool is_orphan = false;                  ///< a buffer that no link consumes from
     bool is_upgrade = false;                 ///< replaces what an earlier release has set up, and still works
 
+    bool deletes_link() const { return deletes && stage != Stage::unbind; }
     bool deletes_queue() const { return stage == Stage::delete_queues; }
 };
 

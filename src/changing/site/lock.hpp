@@ -11,7 +11,8 @@ std::unique_ptr<session::Lock> lock_site(Site& site, session::LockOptions option
 class Pair;
 
 /// Keeps other commands from changing the pair: locks these members of it. Throws Error(unavailable) if another command
-/// is at work, or has changed the record since it was read.
+/// is at work, or has changed the record since it was read. It waits for `site run`, and takes up what that has
+/// changed.
 std::vector<std::unique_ptr<session::Lock>> lock_changes(Pair& pair, std::vector<Site*> const& sites);
 
 } // namespace rmqha::site

@@ -29,11 +29,14 @@ using management::inlet_exchange;
 using management::k_site_name; ///< of the record, the upstream, and the one link user of releases up to 0.6.0
 
 inline constexpr char const* k_report_parameter = "rmqha.site.trim";
+inline constexpr char const* k_sync_parameter = "rmqha.site.sync";
+inline constexpr char const* k_unbound_parameter = "rmqha.site.unbound";
 inline constexpr char const* k_stranded_parameter = "rmqha.site.stranded";
 inline constexpr char const* k_link_policy = "rmqha.site.links";
 inline constexpr char const* k_queue_policy = "rmqha.site.queues";
 inline constexpr char const* k_probe_exchange = "rmqha.site.probes";
 inline constexpr char const* k_probe_header = "rmqha-site-probe";
+inline constexpr char const* k_run_command = "site run";
 inline constexpr char const* k_run_lock = "rmqha.site.lock.run";
 inline constexpr char const* k_change_lock = "rmqha.site.lock.change";
 /// Holds one message. A cluster that was rebuilt from its definitions has empty queues, but this one is empty too.
@@ -108,10 +111,16 @@ inline std::string expired_queue(std::string const& queue)
     return std::string(k_expired_prefix) + queue;
 }
 
-/// Keeps the copies of messages that a deleted binding had routed to the link alone.
+/// Keeps the copies that may be all that is left of their messages, since a binding or the queue was deleted.
 inline std::string unrouted_queue(std::string const& queue)
 {
     return std::string(k_unrouted_prefix) + queue;
+}
+
+/// Whether the queue holds messages for the operator to decide on. It outlasts its link.
+inline bool is_kept_queue(std::string_view name)
+{
+    return name.starts_with(k_unrouted_prefix);
 }
 
 /// The queue whose copies are in this copy queue or expired queue; empty for any other name.

@@ -124,6 +124,12 @@ void Pair::write(Record record)
     }
 }
 
+void Pair::adopt(Site const& site, StoredRecord const& stored)
+{
+    m_sides.at(&site == &m_sides[0].site ? 0 : 1).stored = stored;
+    m_record = stored.record;
+}
+
 std::string Pair::command(std::string_view words) const
 {
     return fmt::format("rmqha site {} {}", words, options());

@@ -42,6 +42,9 @@ public:
     /// disaster, the lost site gets it only when it rejoins.
     void write(Record record);
 
+    /// Takes a later revision of the same decision, which the site has stored.
+    void adopt(Site const& site, StoredRecord const& stored);
+
     /// "--active east --standby west".
     std::string options() const;
     /// "rmqha site WORDS" with those.

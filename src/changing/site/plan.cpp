@@ -112,11 +112,10 @@ LinkQuestion Plan::link_question() const
 Plan plan_of(Record const& record, SiteFacts active, SiteFacts standby)
 {
     Plan plan{.record = record, .active = std::move(active), .standby = std::move(standby)};
-    policy::Pattern const pattern(record.vhost_pattern);
-    plan.record.vhosts = setup::vhosts_of(plan.active.state.setup);
-    std::erase_if(plan.record.vhosts, [&](auto const& vhost) { return !pattern.matches(vhost); });
-    plan.record.permissions =
-        permissions_in(plan.active.state.setup, fence_scope(plan.record, record.active, plan.active.user));
+    plan.record.vhosts = matching_vhosts(plan.active.state.setup, record);
+    set_permissions(plan.record,
+                    permissions_in(plan.active.state.setup, fence_scope(plan.record, record.active, plan.active.user)));
+    std::erase_if(plan.record.other_users, [&](auto const& user) { return !has_user(plan.active.state.setup, user); });
     plan.revoked =
         permissions_in(plan.standby.state.setup, fence_scope(plan.record, record.standby(), plan.standby.user));
     std::erase_if(plan.revoked, std::not_fn(gives_access));
@@ -133,6 +132,7 @@ Plan plan_of(Record const& record, SiteFacts active, SiteFacts standby)
         }
     }
     plan.links = plan_links(plan.link_question());
+    plan.unbound = unbound_links(plan.active, plan.standby, plan.record);
     add_drift(plan, record);
 
     for (auto const& object : plan.active.state.setup.objects) {

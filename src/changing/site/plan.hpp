@@ -2,18 +2,22 @@
 
 #include "site/definitions.hpp"
 #include "site/links.hpp"
+#include "site/unbound.hpp"
 
 namespace rmqha::site {
 
 /// What it takes to make one site the standby of the other, or to bring it up to date.
 struct Plan {
-    Record record{}; ///< as it will be
+    Record record{};                              ///< as it will be
+    std::chrono::system_clock::time_point time{}; ///< when the active site was inspected; set by plan_setup()
     SiteFacts active{};
     SiteFacts standby{};
     std::vector<QueueCoverage> queues{};
     DefinitionPlan definitions{};
     std::map<std::string, std::string> passwords{}; ///< of the link users, by vhost
     std::vector<LinkChange> links{};
+    Unbound unbound{};
+    std::set<QueueKey> kept{};                 ///< unbound links whose copies have been kept
     std::vector<Permission> revoked{};         ///< at the standby
     std::vector<std::string> drift{};          ///< the objects that are not as they should be, without orphaned buffers
     std::vector<std::string> foreign_links{};  ///< the active site's own shovels and upstreams, which are not copied
@@ -22,8 +26,9 @@ struct Plan {
     std::vector<std::string> cautions{};       ///< see add_cautions()
     std::vector<setup::Obstacle> obstacles{};
     std::vector<topology::Difference> link_losses{}; ///< of the sites' own federation links; set by plan_setup()
-    bool changes_record = false;                     ///< this and the next are set by plan_setup()
+    bool changes_record = false;                     ///< this and the next two are set by plan_setup()
     bool replaces_standby = false;
+    bool gives_up_copies = false; ///< those of unbound links
 
     bool empty() const { return definitions.compared.empty() && links.empty() && revoked.empty() && !changes_record; }
     std::string const& site_name(Slot slot) const { return slot == record.active ? active.name : standby.name; }

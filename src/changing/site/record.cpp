@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <ranges>
 
 namespace rmqha::site {
 namespace {
@@ -21,6 +22,22 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Member, id, user, uris)
 std::string_view to_string(Phase phase)
 {
     return k_phases.at(static_cast<std::size_t>(phase));
+}
+
+std::set<std::string> copied_users(Record const& record)
+{
+    auto users = record.other_users;
+    users.insert_range(record.permissions | std::views::transform(&Permission::user));
+    return users;
+}
+
+void set_permissions(Record& record, std::vector<Permission> permissions)
+{
+    record.other_users = copied_users(record);
+    record.permissions = std::move(permissions);
+    for (auto const& permission : record.permissions) {
+        record.other_users.erase(permission.user);
+    }
 }
 
 bool is_newer(Record const& record, Record const& than)
@@ -47,6 +64,9 @@ std::string record_json(StoredRecord const& stored)
     if (!record.extra_bcc_pattern.empty()) {
         json["extra_bcc"] = record.extra_bcc_pattern;
     }
+    if (!record.other_users.empty()) {
+        json["other_users"] = record.other_users;
+    }
     return base::json_text(json);
 }
 
@@ -65,6 +85,7 @@ std::optional<StoredRecord> parse_record(std::string const& text)
         json.at("vhost_pattern").get_to(record.vhost_pattern);
         json.at("queue_pattern").get_to(record.queue_pattern);
         record.extra_bcc_pattern = json.value("extra_bcc", "");
+        record.other_users = json.value("other_users", record.other_users);
         json.at("vhosts").get_to(record.vhosts);
         json.at("permissions").get_to(record.permissions);
         auto const decided = base::parse_time(json.at("decided").get<std::string>());

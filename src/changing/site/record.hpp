@@ -58,8 +58,16 @@ struct Record {
     std::set<std::string> vhosts{};
     std::vector<Permission> permissions{}; ///< of the applications, sorted; only the active site has them in force
 
+    std::set<std::string> other_users{}; ///< copied to the standby, and now without any of these permissions
+
     Slot standby() const { return other_slot(active); }
 };
+
+/// The users that are the same at both sites.
+std::set<std::string> copied_users(Record const& record);
+
+/// Replaces the permissions. Users who lose their last one become `other_users`.
+void set_permissions(Record& record, std::vector<Permission> permissions);
 
 /// Of two decisions that were made without knowing of each other, the later one counts.
 bool is_newer(Record const& record, Record const& than);

@@ -11,8 +11,10 @@
 #include "site/fence.hpp"
 #include "site/lock.hpp"
 #include "site/probe.hpp"
+#include "site/sync_report.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace rmqha::site {
 namespace {
@@ -81,29 +83,6 @@ void update_member(Member& member, Site& site, std::pair<char const*, std::vecto
                                     option));
         }
         member.uris.push_back("amqp://" + config::label(node));
-    }
-}
-
-void require_no_switch(Pair& pair)
-{
-    auto const phase = pair.record().phase;
-    if (phase == Phase::promoted && pair.is_member(pair.standby())) {
-        throw Error(ExitCode::no, pair.standby().title() + " has not rejoined since the disaster",
-                    fmt::format("Run `{}`.", pair.command("rejoin")));
-    }
-    if (phase != Phase::steady && phase != Phase::promoted) {
-        throw Error(ExitCode::no, fmt::format("the switch to {} is not finished", pair.active().title()),
-                    fmt::format("Run `{}`.", pair.command("switch --resume")));
-    }
-}
-
-/// After a disaster, the copies at the active site are late messages of the lost one.
-void require_no_late_messages(Pair& pair, SiteFacts const& active)
-{
-    if (pair.has_record() && pair.record().phase == Phase::promoted &&
-        std::ranges::any_of(active.vhosts, [](auto const& vhost) { return copies_in(vhost.second) != 0U; })) {
-        throw Error(ExitCode::no, pair.active().title() + " holds late messages from the lost site",
-                    fmt::format("Deliver them with `{}`.", pair.command("switch --resume")));
     }
 }
 
@@ -237,27 +216,91 @@ void apply_extra_bcc(Pair& pair, Plan const& plan, std::set<std::string> const& 
     }
 }
 
-void apply_links(Pair& pair, std::span<LinkChange const> changes)
-{
-    auto& console = pair.session().console;
-    std::size_t done = 0;
-    for (auto const& change : changes) {
-        console.progress(fmt::format("links: {} of {} changes", done++, changes.size()));
-        apply_link_change(change.slot == pair.slot_of(pair.active()) ? pair.active() : pair.standby(), change);
-    }
-    console.clear_progress();
-}
-
-/// The changes that are left, for the queues that were planned. Only queues that the user was asked about are deleted.
+/// The changes that are left, for the queues that were planned. Only queues that the user was asked about are deleted,
+/// and no link that is unbound.
 std::vector<LinkChange> remaining_links(Pair& pair, Plan& plan, Record const& inspected)
 {
     plan.active = inspect(pair.active(), inspected);
     plan.standby = inspect(pair.standby(), inspected);
+    if (!plan.gives_up_copies) {
+        auto found = unbound_links(plan.active, plan.standby, plan.record);
+        std::erase_if(found, [&](auto const& one) { return plan.kept.contains(one.first); });
+        plan.unbound = mark_unbound(pair, found);
+    }
     auto changes = plan_links(plan.link_question());
     std::erase_if(changes, [&](LinkChange const& change) {
-        return change.deletes_queue() && std::ranges::count(plan.links, change.title, &LinkChange::title) == 0;
+        return (change.deletes_link() && plan.unbound.contains({change.vhost, change.queue})) ||
+               (change.deletes_queue() && std::ranges::count(plan.links, change.title, &LinkChange::title) == 0);
     });
     return changes;
+}
+
+void complete_links(Pair& pair, Plan& plan, Record const& inspected)
+{
+    constexpr int k_passes = 3;
+    for (int pass = 0;; ++pass) {
+        auto const changes = remaining_links(pair, plan, inspected);
+        if (changes.empty()) {
+            break;
+        }
+        if (pass == k_passes) {
+            throw Error(ExitCode::partial,
+                        fmt::format("site \"{}\": {} is not as planned", plan.site_name(changes.front().slot),
+                                    changes.front().title),
+                        "Something else may be changing it. Run the same command again.");
+        }
+        apply_links(pair, changes);
+    }
+}
+
+void keep_unbound_copies(Pair& pair, Plan& plan)
+{
+    auto const release = [&](QueueKey const& /*queue*/) {
+        close_trimmers(pair.standby());
+        return std::uint64_t{0};
+    };
+    plan.kept.insert_range(plan.unbound | std::views::keys);
+    keep_only_copies(pair, plan.unbound, {plan.active, std::chrono::seconds(40), release});
+    if (!plan.unbound.empty()) {
+        auto const& [vhost, queue] = plan.unbound.begin()->first;
+        throw Error(ExitCode::partial,
+                    queue_title(vhost, queue) +
+                        ": its link does not drain, and may hold the only copies of some messages",
+                    fmt::format("`{}` shows why. To give them up, add --accept {}.", pair.command("status"),
+                                k_only_copies_key));
+    }
+}
+
+/// Those that are not kept need --accept.
+void add_only_copies(Pair& pair, Plan& plan, SetupOptions const& options)
+{
+    if (options.accepted.contains(k_only_copies_key)) {
+        plan.unbound.clear();
+        plan.gives_up_copies = true;
+        return;
+    }
+    if (pair.is_member(pair.standby())) {
+        for (auto const& [queue, routes] : read_unbound(pair.standby(), plan.record.epoch)) {
+            if (plan.record.vhosts.contains(queue.first)) {
+                plan.unbound[queue].insert_range(routes);
+            }
+        }
+    }
+    Deletions deletions{.sites = plan.link_question().sites, .links = plan.links, .kept = plan.unbound};
+    for (auto const& change : plan.definitions.compared.plan.changes) {
+        if (setup::is_deletion(change) && subject(change).kind == setup::Kind::vhost) {
+            deletions.vhosts.insert(subject(change).vhost);
+        }
+    }
+    for (auto const& one : only_copy_obstacles(pair, deletions)) {
+        plan.obstacles.push_back(
+            {"copies", one.text, fmt::format("{} To give them up, add --accept {}.", one.remedy, one.key)});
+    }
+    for (auto& change : plan.links) {
+        if (change.deletes_queue() && plan.unbound.contains({change.vhost, change.queue})) {
+            change.messages = 0;
+        }
+    }
 }
 
 /// A link that was connected under an earlier cluster name keeps its old buffer until it restarts.
@@ -277,6 +320,39 @@ void restart_renamed_links(Pair& pair, Plan const& plan)
 }
 
 } // namespace
+
+void require_no_switch(Pair& pair)
+{
+    auto const phase = pair.record().phase;
+    if (phase == Phase::promoted && pair.is_member(pair.standby())) {
+        throw Error(ExitCode::no, pair.standby().title() + " has not rejoined since the disaster",
+                    fmt::format("Run `{}`.", pair.command("rejoin")));
+    }
+    if (phase != Phase::steady && phase != Phase::promoted) {
+        throw Error(ExitCode::no, fmt::format("the switch to {} is not finished", pair.active().title()),
+                    fmt::format("Run `{}`.", pair.command("switch --resume")));
+    }
+}
+
+void require_no_late_messages(Pair& pair, SiteFacts const& active)
+{
+    if (pair.has_record() && pair.record().phase == Phase::promoted &&
+        std::ranges::any_of(active.vhosts, [](auto const& vhost) { return copies_in(vhost.second) != 0U; })) {
+        throw Error(ExitCode::no, pair.active().title() + " holds late messages from the lost site",
+                    fmt::format("Deliver them with `{}`.", pair.command("switch --resume")));
+    }
+}
+
+void apply_links(Pair& pair, std::span<LinkChange const> changes)
+{
+    auto& console = pair.session().console;
+    std::size_t done = 0;
+    for (auto const& change : changes) {
+        console.progress(fmt::format("links: {} of {} changes", done++, changes.size()));
+        apply_link_change(change.slot == pair.slot_of(pair.active()) ? pair.active() : pair.standby(), change);
+    }
+    console.clear_progress();
+}
 
 void check(SetupOptions const& options)
 {
@@ -299,9 +375,11 @@ Plan plan_setup(Pair& pair, SetupOptions const& options)
         require_no_switch(pair);
     }
     auto const record = wanted_record(pair, options);
+    auto const time = pair.session().clock.wall();
     auto active = inspect(pair.active(), record);
     add_traffic(pair.active(), active);
     auto plan = plan_of(record, std::move(active), inspect(pair.standby(), record));
+    plan.time = time;
     require_no_late_messages(pair, plan.active);
     plan.replaces_standby = pair.has_record() && !pair.is_member(pair.standby());
     count_unlinked(plan);
@@ -312,6 +390,7 @@ Plan plan_setup(Pair& pair, SetupOptions const& options)
     setup::count_deletions(pair.standby().session(), pair.standby().api(), plan.definitions.compared.plan,
                            plan.standby.state.version);
     add_live_obstacles(pair, plan, options);
+    add_only_copies(pair, plan, options);
     add_cautions(plan, setup::get_usage(pair.active().api()));
     if (involves_extra_bcc(pair, plan.record)) {
         add_host_obstacles(pair, plan, options.hosts_of);
@@ -321,7 +400,7 @@ Plan plan_setup(Pair& pair, SetupOptions const& options)
 
 void apply_setup(Pair& pair, Plan plan, HostsOf const& hosts_of)
 {
-    constexpr int k_passes = 3;
+
     auto const locks = lock_changes(pair, {&pair.active(), &pair.standby()});
     auto inspected = plan.record; // with the vhosts that are no longer covered
     if (pair.has_record()) {
@@ -331,6 +410,9 @@ void apply_setup(Pair& pair, Plan plan, HostsOf const& hosts_of)
     apply_definitions(pair.standby(), plan.standby, plan.definitions);
     if (!pair.is_member(pair.standby())) { // from here on, `site remove` has something to undo
         pair.write(plan.record);
+    }
+    if (plan.gives_up_copies) {
+        write_unbound(pair.standby(), plan.record.epoch, {});
     }
     restart_renamed_links(pair, plan);
     if (involves_extra_bcc(pair, plan.record)) {
@@ -344,75 +426,20 @@ void apply_setup(Pair& pair, Plan plan, HostsOf const& hosts_of)
         apply_extra_bcc(pair, plan, inspected.vhosts, hosts_of);
         apply_links(pair, {rest, changes.end()});
     }
-    for (int pass = 0; !plan.empty(); ++pass) {
-        auto const changes = remaining_links(pair, plan, inspected);
-        if (changes.empty()) {
-            break;
-        }
-        if (pass == k_passes) {
-            throw Error(ExitCode::partial,
-                        fmt::format("site \"{}\": {} is not as planned", plan.site_name(changes.front().slot),
-                                    changes.front().title),
-                        "Something else may be changing it. Run the same command again.");
-        }
-        apply_links(pair, changes);
+    if (!plan.empty() || !plan.unbound.empty()) {
+        complete_links(pair, plan, inspected);
+    }
+    if (!plan.unbound.empty()) {
+        keep_unbound_copies(pair, plan);
+        complete_links(pair, plan, inspected);
     }
     if (plan.changes_record) {
         plan.record.revision = pair.record().revision;
         pair.write(plan.record);
     }
+    write_sync_report(pair.standby(), {plan.record.epoch, plan.time});
     require_links({pair.active(), pair.standby(), plan.record.active}, plan.queues);
     require_links({pair.standby(), pair.active(), plan.record.standby()}, plan.queues);
-}
-
-std::vector<LinkChange> plan_removal(Pair& pair)
-{
-    auto const& record = pair.record();
-    if (auto const& failure = pair.failure(pair.active())) {
-        throw Error(*failure);
-    }
-    require_no_switch(pair);
-    std::array<SiteFacts, 2> facts;
-    std::array<SiteFacts const*, 2> sites{};
-    for (auto* const site : {&pair.active(), &pair.standby()}) {
-        if (auto const slot = pair.slot_of(*site); pair.is_member(*site)) {
-            facts.at(slot) = inspect_all(*site, record);
-            sites.at(slot) = &facts.at(slot);
-        }
-    }
-    require_no_late_messages(pair, facts.at(record.active));
-    return plan_links({.record = {}, .queues = {}, .sites = sites, .passwords = {}});
-}
-
-bool apply_removal(Pair& pair, std::vector<LinkChange> const& changes, HostsOf const& hosts_of)
-{
-    auto const locks = lock_changes(pair, {&pair.active(), &pair.standby()});
-    bool is_clear = true;
-    for (auto* const site : {&pair.active(), &pair.standby()}) {
-        try {
-            if (pair.is_member(*site) && involves_extra_bcc(pair, pair.record())) {
-                ExtraBcc option(*site, hosts_of);
-                for (auto const& vhost : pair.record().vhosts) {
-                    option.set({vhost, {}, std::string(k_buffer_prefix)});
-                }
-            }
-        } catch (Error const& error) {
-            is_clear = false;
-            pair.session().console.warn(fmt::format("{} keeps extra_bcc, which has no effect without the buffers: {}",
-                                                    site->title(), error.what()));
-        }
-    }
-    apply_links(pair, changes);
-    if (auto const left = plan_removal(pair); !left.empty()) {
-        throw Error(ExitCode::partial, left.front().title + " is still there", "Run the same command again.");
-    }
-    for (auto* const site : {&pair.standby(), &pair.active()}) {
-        if (pair.is_member(*site)) {
-            site->clear_parameter(k_report_parameter);
-            site->clear_parameter(k_site_name);
-        }
-    }
-    return is_clear;
 }
 
 } // namespace rmqha::site

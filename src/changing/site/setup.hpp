@@ -4,6 +4,8 @@
 #include "site/pair.hpp"
 #include "site/plan.hpp"
 
+#include <span>
+
 namespace rmqha::site {
 
 // Keys of --accept.
@@ -31,11 +33,11 @@ Plan plan_setup(Pair& pair, SetupOptions const& options);
 /// interruption. Throws Error.
 void apply_setup(Pair& pair, Plan plan, HostsOf const& hosts_of);
 
-/// What deletes the links, buffers and copies at the members that answer. Throws Error during a switch.
-std::vector<LinkChange> plan_removal(Pair& pair);
+// Shared with the removal of a pair. All throw Error.
 
-/// Also deletes the record. The standby keeps its definitions, and stays fenced. Returns false, after a warning, if
-/// extra_bcc could not be cleared.
-bool apply_removal(Pair& pair, std::vector<LinkChange> const& changes, HostsOf const& hosts_of);
+void require_no_switch(Pair& pair);
+/// After a disaster, the copies at the active site are late messages of the lost one.
+void require_no_late_messages(Pair& pair, SiteFacts const& active);
+void apply_links(Pair& pair, std::span<LinkChange const> changes);
 
 } // namespace rmqha::site

@@ -103,6 +103,20 @@ void Site::call(std::string const& vhost, session::Amqp::Request const& request)
     vhost_of(vhost).amqp.call(title(), request);
 }
 
+void Site::declare_quorum_queue(std::string const& vhost, std::string const& queue)
+{
+    call(vhost, [&](amqp::Channel& channel, base::TimePoint deadline) {
+        channel.declare_queue({.name = queue, .arguments = {{"x-queue-type", {std::string("quorum")}}}}, deadline);
+    });
+}
+
+void Site::disconnect()
+{
+    for (auto const& entry : m_vhosts) {
+        entry.second->amqp.disconnect();
+    }
+}
+
 bool Site::try_delete_queue(std::string const& vhost, std::string const& queue)
 {
     return vhost_of(vhost).amqp.try_delete_queue(queue);
@@ -175,6 +189,9 @@ void Site::set_parameter(std::string const& name, std::string const& json)
 
 void Site::clear_parameter(std::string const& name)
 {
+    if (auto const head = m_parts.contains(name) ? std::nullopt : read_parameter(name)) {
+        m_parts[name] = parts_named_in(*head);
+    }
     delete_parameter(name);
     for (auto const& part : std::exchange(m_parts[name], {})) {
         delete_parameter(part);

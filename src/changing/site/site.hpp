@@ -43,12 +43,15 @@ public:
     void send(management::Write const& request, std::string const& subject);
     /// The request must be safe to repeat.
     void call(std::string const& vhost, session::Amqp::Request const& request);
+    void declare_quorum_queue(std::string const& vhost, std::string const& queue);
+    /// Closes the connections of call(). One whose vhost was deleted meanwhile would fail its next request.
+    void disconnect();
     /// See session::Amqp.
     bool try_delete_queue(std::string const& vhost, std::string const& queue);
     /// Nothing if there is no such queue. A quorum queue that cannot answer reports no messages and no consumers.
     std::optional<amqp::QueueState> queue_state(std::string const& vhost, std::string const& queue);
 
-    /// A global parameter of any size as JSON text; nothing if it is not set. Read it before it is set or cleared, or
+    /// A global parameter of any size as JSON text; nothing if it is not set. Read it before it is set, or
     /// its old parts stay behind: see parameter_parts.hpp.
     std::optional<std::string> parameter(std::string const& name);
     void set_parameter(std::string const& name, std::string const& json);

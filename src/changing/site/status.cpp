@@ -3,6 +3,7 @@
 #include "site/fence.hpp"
 #include "site/pair.hpp"
 #include "site/plan.hpp"
+#include "site/sync_report.hpp"
 #include "topology/message_count.hpp"
 #include "transfer/room.hpp"
 
@@ -148,6 +149,10 @@ private:
             auto const lock = vhost.second.readings.lower_bound(k_run_lock);
             return lock != vhost.second.readings.end() && lock->first.starts_with(k_run_lock);
         });
+        if (auto const report = read_sync_report(site, m_record.epoch)) {
+            m_status.synced = report->time;
+            m_status.pending = m_status.is_trimming ? report->pending : std::vector<std::string>{};
+        }
         for (auto& queue : m_status.queues) {
             if (QueueKey const key{queue.vhost, queue.name}; m_status.trim && m_status.trim->uncopied.contains(key)) {
                 queue.seen_uncopied = m_status.trim->uncopied.at(key);

@@ -58,6 +58,8 @@ struct Status {
     SiteStatus standby{};
     std::vector<QueueStatus> queues{};
     std::optional<std::vector<std::string>> drift{};
+    std::vector<std::string> pending{}; ///< see SyncReport
+    std::optional<std::chrono::system_clock::time_point> synced{};
     std::vector<LinkChange> orphans{};
     std::vector<std::string> emptied_vhosts{};
     std::vector<std::string> unfenced{}; ///< users and clients that can use the standby

@@ -38,8 +38,8 @@ Step decision_step(Handover const& handover, Phase phase)
                 auto record = pair.record();
                 auto& active = pair.active();
                 if (record.phase == Phase::steady && (phase == Phase::switching || &active == &handover.to)) {
-                    record.permissions = permissions_in(setup::get_setup(active.api()).setup,
-                                                        fence_scope(record, record.active, active.user()));
+                    set_permissions(record, permissions_in(setup::get_setup(active.api()).setup,
+                                                           fence_scope(record, record.active, active.user())));
                 }
                 record.active = pair.slot_of(handover.to);
                 record.phase = phase;
@@ -61,16 +61,16 @@ void add_fence_hook(Handover const& handover, std::vector<Step>& steps)
 
 void add_opening(Handover const& handover, std::vector<Step>& steps)
 {
-    steps.push_back(
-        {"unfence", "admit the clients at " + handover.to.title(), [handover](Outcome& outcome) {
-             auto const& record = handover.pair.record();
-             for (auto const& user :
-                  unfence(handover.to, fence_scope(record, record.active, handover.to.user()), record.permissions)) {
-                 outcome.missing_users.push_back(user);
-                 handover.pair.session().console.warn(fmt::format(
-                     "user \"{}\" does not exist at {}, so its clients cannot connect", user, handover.to.title()));
-             }
-         }});
+    steps.push_back({"unfence", "admit the clients at " + handover.to.title(), [handover](Outcome& outcome) {
+                         auto const& record = handover.pair.record();
+                         for (auto const& user :
+                              unfence(handover.to, fence_scope(record, record.active, handover.to.user()), record)) {
+                             outcome.missing_users.push_back(user);
+                             handover.pair.session().console.warn(
+                                 fmt::format("user \"{}\" does not exist at {}, so its clients cannot connect", user,
+                                             handover.to.title()));
+                         }
+                     }});
     if (!handover.options.hook.empty()) {
         steps.push_back({"hook", "run --hook", [handover](Outcome& /*outcome*/) {
                              run_hook(handover, "--hook", handover.options.hook);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "site/procedure.hpp"
+#include "site/sync_report.hpp"
 #include "site/trim_report.hpp"
 
 namespace rmqha::site {
@@ -23,6 +24,7 @@ struct SwitchOptions {
 struct Bounds {
     std::optional<std::uint64_t> copies{}; ///< no more messages are delivered, and so no more can be repeats
     std::optional<TrimReport> last_seen{};
+    std::optional<SyncReport> definitions{};
     std::size_t running_links = 0;    ///< the standby still reaches the site that is given up
     std::vector<QueueKey> stranded{}; ///< see stranded_queues()
 };

@@ -46,8 +46,6 @@ void write_trim_report(Site& standby, TrimReport const& report)
         }
         return list;
     };
-    auto unbound = nlohmann::json::array();
-    std::ranges::transform(report.unbound, std::back_inserter(unbound), key_json);
     standby.set_parameter(k_report_parameter, base::json_text(nlohmann::json{{"process", report.process},
                                                                              {"epoch", report.epoch},
                                                                              {"time", base::format_time(report.time)},
@@ -56,8 +54,7 @@ void write_trim_report(Site& standby, TrimReport const& report)
                                                                              {"backlog", report.backlog},
                                                                              {"complete", report.is_complete},
                                                                              {"obstacles", pairs(report.obstacles)},
-                                                                             {"uncopied", pairs(report.uncopied)},
-                                                                             {"unbound", unbound}}));
+                                                                             {"uncopied", pairs(report.uncopied)}}));
 }
 
 } // namespace rmqha::site

@@ -15,7 +15,7 @@ struct TrimReport {
     bool is_complete = true;                      ///< every queue reported its length
     std::map<QueueKey, std::string> obstacles{};  ///< why copies are kept
     std::map<QueueKey, std::uint64_t> uncopied{}; ///< unfinished messages that were seen to get no copy
-    std::set<QueueKey> unbound{};                 ///< see TapKeeper::is_busy()
+    std::set<QueueKey> unbound{}; ///< only read: where releases up to 0.6.0 kept what read_unbound() has
 };
 
 /// Nothing if there is none of this epoch. Both throw Error.

@@ -5,6 +5,7 @@
 #include "config/credentials.hpp"
 #include "output/console.hpp"
 #include "site/fence.hpp"
+#include "site/follower.hpp"
 #include "site/lock.hpp"
 #include "site/vhost_trimmer.hpp"
 
@@ -49,18 +50,36 @@ public:
     }
 
 private:
+    VhostTrimmer& trimmer_of(std::string const& vhost)
+    {
+        if (!m_vhosts.contains(vhost)) {
+            m_vhosts.try_emplace(vhost, m_pair, vhost, m_options.max_hold,
+                                 read_trim_report(m_pair.standby(), m_record.epoch).value_or(TrimReport{}));
+        }
+        return m_vhosts.at(vhost);
+    }
+
+    FollowerHooks hooks()
+    {
+        return {
+            .release = [this](QueueKey const& key) { return trimmer_of(key.first).release(key.second); },
+            .note_new_tap = [this](QueueKey const& key,
+                                   std::uint64_t backlog) { trimmer_of(key.first).note_new_tap(key.second, backlog); },
+            .keep_alive = [this] { receive_until({}); }};
+    }
+
     void release()
     {
+        m_follower.reset();
         m_vhosts.clear();
         m_lock.reset();
     }
 
-    /// Copies are held for one decision and one set of vhosts.
+    /// Copies are held for one decision.
     bool has_record_changed() const
     {
         auto const& record = m_pair.record();
-        return record.phase != Phase::steady || record.epoch != m_record.epoch || record.decided != m_record.decided ||
-               record.vhosts != m_record.vhosts;
+        return record.phase != Phase::steady || record.epoch != m_record.epoch || record.decided != m_record.decided;
     }
 
     TrimEvent try_round()
@@ -78,15 +97,43 @@ private:
         }
         m_pair.require_member(m_pair.standby());
         m_pair.require_member(m_pair.active());
-        try {
-            if (!m_lock) {
-                m_lock = lock_site(m_pair.standby(),
-                                   {.name = k_run_lock, .vhost = *m_record.vhosts.begin(), .patience = {}});
+        if (auto const& vhost = *m_record.vhosts.begin(); !m_lock || vhost != m_lock_vhost) {
+            try {
+                m_lock = lock_site(m_pair.standby(), {.name = k_run_lock, .vhost = vhost, .patience = {}});
+                m_lock_vhost = vhost;
+            } catch (session::LockTaken const&) {
+                release();
+                return {"waiting", "waiting: another instance is trimming"};
             }
-        } catch (session::LockTaken const&) {
-            return {"waiting", "waiting: another instance is trimming"};
         }
-        return trim();
+        auto const behind = follow();
+        auto const event = trim();
+        return event.kind == "trimming" && behind ? *behind : event;
+    }
+
+    /// Nothing if the standby is in step. Trimming goes on either way.
+    std::optional<TrimEvent> follow()
+    {
+        if (!m_follower) {
+            m_follower.emplace(m_pair, m_options.interval, hooks());
+            if (!m_pair.standby().parameter(
+                    k_unbound_parameter)) { // before a new report replaces one that has the marks
+                mark_unbound(m_pair, {});
+            }
+        }
+        try {
+            m_follower->round();
+        } catch (session::LockTaken const&) {
+            return std::nullopt;
+        } catch (base::Error const& error) {
+            return TrimEvent{"behind", fmt::format("trimming, but cannot follow the definitions: {}", error.what())};
+        }
+        auto const& pending = m_follower->pending();
+        if (pending.empty()) {
+            return std::nullopt;
+        }
+        return TrimEvent{"behind", fmt::format("trimming, but has not carried over {}; see: {}",
+                                               first_and_more(pending), m_pair.command("plan"))};
     }
 
     TrimEvent fence_lost_site()
@@ -108,14 +155,16 @@ private:
         auto const cluster =
             standby.api().get(management::path::k_overview, management::read_overview, standby.title()).cluster_name;
         bool observed_all = true;
-        for (auto const& name : m_record.vhosts) {
-            if (!m_vhosts.contains(name)) {
-                m_vhosts.try_emplace(name, m_pair, name, m_options.max_hold,
-                                     read_trim_report(standby, m_record.epoch).value_or(TrimReport{}));
-            }
-            auto& vhost = m_vhosts.at(name);
+        auto vhosts = m_pair.record().vhosts;
+        if (auto const& existing = m_follower->vhosts()) {
+            std::erase_if(vhosts, [&](auto const& name) { return !existing->contains(name); });
+        }
+        std::erase_if(m_vhosts, [&](auto const& one) { return !vhosts.contains(one.first); });
+        auto const unbound = read_unbound(standby, m_record.epoch);
+        for (auto const& name : vhosts) {
+            auto& vhost = trimmer_of(name);
             try {
-                vhost.subscribe();
+                vhost.subscribe(unbound);
                 vhost.observe(cluster, report);
             } catch (base::Error const& error) {
                 vhost.interrupt();
@@ -130,6 +179,12 @@ private:
         if (has_record_changed() || !m_lock->is_held()) {
             release();
             return {"waiting", "waiting: the sites have changed"};
+        }
+        for (auto const& entry :
+             read_unbound(standby, m_record.epoch)) { // a setup may have deleted their taps meanwhile
+            if (auto const vhost = m_vhosts.find(entry.first.first); vhost != m_vhosts.end()) {
+                vhost->second.release(entry.first.second);
+            }
         }
         for (auto& [name, vhost] : m_vhosts) {
             if (auto const trimmed = vhost.trim(); trimmed > 0) {
@@ -147,7 +202,9 @@ private:
     TrimOptions m_options;
     Record m_record;
     std::unique_ptr<session::Lock> m_lock;
+    std::string m_lock_vhost;
     std::map<std::string, VhostTrimmer> m_vhosts;
+    std::optional<Follower> m_follower;
 };
 
 } // namespace

@@ -13,13 +13,14 @@ struct TrimOptions {
 
 /// What the trimmer does from now on, or has just done.
 struct TrimEvent {
-    std::string kind; ///< "trimming", "waiting", "keeping", "fenced"
+    std::string kind; ///< "trimming", "behind", "waiting", "keeping", "fenced"
     std::string text;
 
     bool operator==(TrimEvent const&) const = default;
 };
 
-/// Deletes the copies of messages that the active site has finished with, until the deadline or a stop. It follows the
+/// Keeps the standby in step, and deletes the copies of messages that the active site has finished with, until the
+/// deadline or a stop. It follows the
 /// record through switches, and fences a site that returns after a disaster. Of several instances one acts, though no
 /// copy's safety depends on that. Sites that fail are reported and tried again. Throws Interrupted, and Error if the
 /// sites are no pair at the start.

@@ -2,13 +2,13 @@
 
 #include "output/console.hpp"
 #include "release/features.hpp"
-#include "site/links.hpp"
 #include "site/proof.hpp"
 #include "site/taps.hpp"
 #include "topology/collect.hpp"
 #include "transfer/room.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace rmqha::site {
 
@@ -40,7 +40,7 @@ std::unique_ptr<Holder> VhostTrimmer::hold(std::string const& queue)
     return std::make_unique<Holder>(std::move(channel), queue, clock);
 }
 
-void VhostTrimmer::subscribe()
+void VhostTrimmer::subscribe(Unbound const& unbound)
 {
     m_standby = get_readings(m_pair.standby(), m_vhost);
     for (auto const& entry : m_standby) {
@@ -49,8 +49,11 @@ void VhostTrimmer::subscribe()
         }
         auto const name = original_queue(entry.first);
         QueueKey const key{m_vhost, name};
-        auto const [ledger, is_new] =
-            m_ledgers.try_emplace(name, Ledger{{m_pair, m_vhost, name, m_earlier.unbound.contains(key)}});
+        if (unbound.contains(key)) {
+            release(name);
+            continue;
+        }
+        auto const [ledger, is_new] = m_ledgers.try_emplace(name);
         if (is_new && m_earlier.uncopied.contains(key)) {
             ledger->second.by_counters.note(m_pair.session().clock.now(), m_earlier.uncopied.at(key));
         }
@@ -64,6 +67,22 @@ void VhostTrimmer::subscribe()
     }
 }
 
+std::uint64_t VhostTrimmer::release(std::string const& queue)
+{
+    auto const copies = m_queues.extract(queue);
+    return copies ? copies.mapped().holder->routed() : 0;
+}
+
+void VhostTrimmer::note_new_tap(std::string const& queue, std::uint64_t backlog)
+{
+    auto const now = m_pair.session().clock.now();
+    auto& ledger = m_ledgers[queue];
+    ledger.uncounted_until = now + std::chrono::seconds(30);
+    if (backlog > 0) {
+        ledger.by_counters.note(now, backlog);
+    }
+}
+
 void VhostTrimmer::observe(std::string const& standby_cluster, TrimReport& report)
 {
     auto& active = m_pair.active();
@@ -74,23 +93,26 @@ void VhostTrimmer::observe(std::string const& standby_cluster, TrimReport& repor
                    queue_title(m_vhost, k_anchor));
     }
     seen.queues = coverage_of(seen.model, m_pair.record());
-    for (auto one = m_queues.begin(); one != m_queues.end();) {
+    for (auto& [name, copies] : m_queues) {
         try {
-            observe_queue(seen, one->first, one->second);
+            observe_queue(seen, name, copies);
         } catch (base::Error const& error) { // the next round tries again
-            m_pair.session().console.warn(fmt::format("{}: {}", queue_title(m_vhost, one->first), error.what()));
-            one->second.interrupt();
+            m_pair.session().console.warn(fmt::format("{}: {}", queue_title(m_vhost, name), error.what()));
+            copies.interrupt();
         }
-        one = one->second.holder ? std::next(one) : m_queues.erase(one);
     }
+    std::erase_if(m_ledgers, [&](auto const& one) {
+        return !m_queues.contains(one.first) && seen.model.queue(one.first) == nullptr;
+    });
     add_to_report(seen, report);
 }
 
 void VhostTrimmer::observe_queue(Observation& seen, std::string const& name, Copies& copies)
 {
-    auto& taps = m_ledgers.at(name).taps;
-    auto const queue = std::ranges::lower_bound(seen.queues, name, {}, &QueueCoverage::name);
-    taps.follow(seen.model, queue != seen.queues.end() && queue->name == name ? &*queue : nullptr, *copies.holder);
+    copies.has_stale_taps = !stale_taps(seen.model, m_pair.record().active, name).empty();
+    if (!copies.has_stale_taps) {
+        copies.holder->note_routed();
+    }
     compare_traffic(seen, name, *copies.holder);
 
     auto const buffer = buffer_queue(m_pair.record().active, name, seen.standby_cluster);
@@ -99,7 +121,7 @@ void VhostTrimmer::observe_queue(Observation& seen, std::string const& name, Cop
         buffered == seen.readings.end() ? Reading{} : buffered->second,
         buffered == seen.readings.end() ? std::nullopt : seen.statistics[buffer].reductions, seen.requested);
     auto sample = sample_of(seen, name, copies);
-    bool const counts_transit = buffer_as_of && (taps.is_busy() || (sample && sample->ready > 0));
+    bool const counts_transit = buffer_as_of && sample && sample->ready > 0;
     auto const waiting = counts_transit ? copies.holder->waiting() : std::nullopt;
     if (sample) {
         sample->in_transit = waiting ? std::optional(*waiting + buffered->second.total) : std::nullopt;
@@ -109,10 +131,6 @@ void VhostTrimmer::observe_queue(Observation& seen, std::string const& name, Cop
         copies.watermark.add(*sample);
     } else {
         copies.watermark.interrupt();
-    }
-    if (taps.is_busy() && waiting && buffer_as_of &&
-        taps.has_all(*copies.holder, *waiting + buffered->second.total, *buffer_as_of)) {
-        taps.set_aside(copies.holder);
     }
 }
 
@@ -213,9 +231,6 @@ void VhostTrimmer::add_to_report(Observation const& seen, TrimReport& report)
             count > 0) {
             report.uncopied[{m_vhost, name}] = count;
         }
-        if (ledger.taps.is_busy() && m_standby.contains(copy_queue(name))) {
-            report.unbound.emplace(m_vhost, name);
-        }
     }
     for (auto const& queue : seen.queues) {
         auto const messages = length(queue.name);
@@ -227,7 +242,8 @@ void VhostTrimmer::add_to_report(Observation const& seen, TrimReport& report)
         auto const buffered = length(buffer_queue(slot, queue.name, seen.standby_cluster));
         auto const held =
             std::max(copies->second.holder->held(), total_of(m_standby, copy_queue(queue.name)).value_or(0));
-        bool const is_whole = queue.gap == Gap::none && is_tapped_exactly(seen.model, slot, queue.name);
+        bool const is_whole = queue.gap == Gap::none && is_tapped_exactly(seen.model, slot, queue.name) &&
+                              seen.requested >= m_ledgers.at(queue.name).uncounted_until;
         report.buffered += buffered;
         report.backlog += messages;
         auto const uncopied = report.uncopied.find({m_vhost, queue.name});
@@ -252,8 +268,8 @@ void VhostTrimmer::interrupt()
 std::uint64_t VhostTrimmer::trim()
 {
     std::uint64_t trimmed = 0;
-    for (auto& [name, copies] : m_queues) {
-        auto const before = m_ledgers.at(name).taps.is_busy() ? base::TimePoint{} : copies.watermark.finished_before();
+    for (auto& copies : m_queues | std::views::values) {
+        auto const before = copies.has_stale_taps ? base::TimePoint{} : copies.watermark.finished_before();
         trimmed += copies.holder->trim(before) + (copies.expired ? copies.expired->trim(before) : 0);
     }
     return trimmed;

@@ -4,8 +4,8 @@
 #include "site/pair.hpp"
 #include "site/readings.hpp"
 #include "site/shortfall.hpp"
-#include "site/tap_keeper.hpp"
 #include "site/trim_report.hpp"
+#include "site/unbound.hpp"
 #include "site/watermark.hpp"
 
 namespace rmqha::site {
@@ -16,13 +16,19 @@ public:
     /// `earlier`: the last report of any process.
     VhostTrimmer(Pair& pair, std::string vhost, std::optional<base::milliseconds> max_hold, TrimReport earlier);
 
-    /// Consumes from the copy queues that the standby has now. Throws Error.
-    void subscribe();
+    /// Consumes from the copy queues that the standby has now, but for those of unbound links. Throws Error.
+    void subscribe(Unbound const& unbound);
     /// Takes a sample of each queue at the active site. `standby_cluster` is in the names of the buffers. Throws Error,
     /// also if the site has lost its data.
     void observe(std::string const& standby_cluster, TrimReport& report);
     /// After a round in which the active site was not observed.
     void interrupt();
+    /// Gives the copies of a queue back until the next subscribe(). Returns Holder::routed().
+    std::uint64_t release(std::string const& queue);
+
+    /// The queue's link or one of its taps has only just been made. `backlog`: the messages that were there before.
+    void note_new_tap(std::string const& queue, std::uint64_t backlog);
+
     /// Returns how many copies were deleted.
     std::uint64_t trim();
 
@@ -38,13 +44,14 @@ private:
         Freshness buffer{};
         std::optional<base::milliseconds> timeout{};
         std::set<std::string> older_consumers{}; ///< than `timeout`
+        bool has_stale_taps = false;
 
         void interrupt();
     };
 
     /// What must outlast a lost connection.
     struct Ledger {
-        TapKeeper taps;
+        base::TimePoint uncounted_until{}; ///< what a late tap has missed shows in the next two only then
         Shortfall by_counters{};
         Shortfall by_lengths{};
         std::uint64_t published = 0;

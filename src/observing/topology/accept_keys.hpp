@@ -41,6 +41,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "message-size",
                                                                        "name",
                                                                        "no-lock",
+                                                                       "only-copies",
                                                                        "plugin-queue",
                                                                        "policy",
                                                                        "prefetch",
