@@ -1,4 +1,5 @@
 #include "output/console.hpp"
+#include "site/expiring.hpp"
 #include "site/fence.hpp"
 #include "site/stranded.hpp"
 #include "site/switch_steps.hpp"
@@ -53,6 +54,17 @@ void require_lost(Handover const& handover)
     if (failure && (failure->code() == base::ExitCode::denied || failure->code() == base::ExitCode::config)) {
         throw base::Error(failure->code(), failure->what(),
                           "This does not show that the site is lost. To give it up all the same, add --force.");
+    }
+}
+
+/// One definition that fails must not keep the clients out.
+void declare_expired(Site& site)
+{
+    try {
+        restore_expiring(site);
+    } catch (base::Error const& error) {
+        site.session().console.warn_incomplete(
+            fmt::format("queues that have expired at {} may be missing: {}", site.title(), error.what()));
     }
 }
 
@@ -122,10 +134,12 @@ Switch plan_disaster_switch(Handover const& handover)
         steps.push_back({"deliver", "deliver the copies to their queues",
                          [handover, stranded = result.bounds.value_or(Bounds{}).stranded](Outcome& outcome) {
                              replace_stranded(handover.to, stranded);
+                             declare_expired(handover.to);
                              close_trimmers(handover.to);
                              Drain drain(handover.to, handover.to, handover.options.accepted);
                              drain.start(routes_of_copies(inspect_all(handover.to, handover.pair.record())));
                              outcome.moved += drain.moved();
+                             declare_expired(handover.to); // again, if the delivery took longer than they last
                          }});
         add_opening(handover, steps);
     }

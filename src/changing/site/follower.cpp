@@ -4,6 +4,7 @@
 #include "output/console.hpp"
 #include "setup/counts.hpp"
 #include "site/cautions.hpp"
+#include "site/expiring.hpp"
 #include "site/fence.hpp"
 #include "site/lock.hpp"
 #include "site/lossless.hpp"
@@ -200,6 +201,7 @@ void Follower::carry_rest()
         plan.standby = inspect(m_pair.standby(), plan.record);
         hide_vhosts(plan.standby, held);
     }
+    store_expiring(m_pair.standby(), plan);
     auto changes = plan_links(plan.link_question());
     auto const waiting = std::ranges::stable_partition(changes, [&](LinkChange const& one) {
         return !one.deletes_link() || !unbound.contains({one.vhost, one.queue});

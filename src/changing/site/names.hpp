@@ -31,6 +31,7 @@ using management::k_site_name; ///< of the record, the upstream, and the one lin
 inline constexpr char const* k_report_parameter = "rmqha.site.trim";
 inline constexpr char const* k_sync_parameter = "rmqha.site.sync";
 inline constexpr char const* k_unbound_parameter = "rmqha.site.unbound";
+inline constexpr char const* k_expiring_parameter = "rmqha.site.expiring";
 inline constexpr char const* k_stranded_parameter = "rmqha.site.stranded";
 inline constexpr char const* k_link_policy = "rmqha.site.links";
 inline constexpr char const* k_queue_policy = "rmqha.site.queues";

@@ -8,6 +8,7 @@
 #include "session/identity.hpp"
 #include "setup/counts.hpp"
 #include "site/cautions.hpp"
+#include "site/expiring.hpp"
 #include "site/fence.hpp"
 #include "site/lock.hpp"
 #include "site/probe.hpp"
@@ -414,6 +415,7 @@ void apply_setup(Pair& pair, Plan plan, HostsOf const& hosts_of)
     if (plan.gives_up_copies) {
         write_unbound(pair.standby(), plan.record.epoch, {});
     }
+    store_expiring(pair.standby(), plan);
     restart_renamed_links(pair, plan);
     if (involves_extra_bcc(pair, plan.record)) {
         if (auto record = pair.record(); !plan.record.extra_bcc_pattern.empty() && plan.changes_record) { // likewise
