@@ -7,6 +7,7 @@
 
 #include "base/units.hpp"
 #include "output/json.hpp"
+#include "site/findings.hpp"
 #include "site/removal.hpp"
 #include "site/setup.hpp"
 
@@ -14,6 +15,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace rmqha::cmd {
@@ -64,6 +66,24 @@ ChangePlan change_plan_of(site::Plan const& plan)
         }
     }
     return made;
+}
+
+ExitCode report_uncopied(Context& context, site::Pair& pair)
+{
+    constexpr std::size_t k_most_named = 5;
+    auto const findings =
+        site::uncopied_findings(site::get_status(pair, {.sees_new_messages = true}), {.accepted = context.accepted()});
+    context.console.flush();
+    for (auto const& one : findings | std::views::take(k_most_named)) {
+        context.console.error(fmt::format("{}: {}", one.object.text(), one.evidence),
+                              one.remedy.empty() ? "" : "Next: " + one.remedy);
+    }
+    if (findings.size() > k_most_named) {
+        context.console.error(
+            fmt::format("messages of {} have no copy", base::counted(findings.size() - k_most_named, "more queue")),
+            fmt::format("`{}` names them.", pair.command("status")));
+    }
+    return findings.empty() ? ExitCode::ok : ExitCode::partial;
 }
 
 ExitStatus set_up_sites(Context& context, SiteSetupOptions const& options)
@@ -120,7 +140,7 @@ ExitStatus set_up_sites(Context& context, SiteSetupOptions const& options)
                           fmt::format("{} is the standby of {}; {}", plan.standby.name, plan.active.name, result),
                           context.console.layout()),
                with_changed(context, site_plan_json(plan, objections), !plan.empty()));
-        return ExitCode::ok;
+        return report_uncopied(context, pair);
     };
     return run_change(
         context,

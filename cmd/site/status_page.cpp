@@ -14,6 +14,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <ranges>
 
 namespace rmqha::cmd {
 namespace {
@@ -55,7 +56,8 @@ std::string status_table(site::Status const& status, output::Layout layout)
                          {"COVERED"}});
     auto queues = status.queues;
     std::erase_if(queues, [](QueueStatus const& queue) {
-        return !queue.is_covered && queue.messages == 0U && queue.bypassed == 0;
+        return !queue.is_covered && queue.messages == 0U && queue.bypassed == 0 &&
+               (!queue.is_lasting || queue.gap == site::Gap::excluded);
     });
     auto const more = queues.size() - std::min(queues.size(), k_most_rows);
     if (more > 0) {
@@ -113,6 +115,18 @@ std::string site_status_page(SiteReport const& report, output::Layout layout)
         output::styled(std::string(to_string(state)), style_of(state), layout.color) + ": " +
         site_paragraph(fmt::format("{} is active, {} is the standby", status.active.name, status.standby.name), layout);
     page += status_table(status, layout) + "\n" + site_paragraph(exposure_text(status), layout);
+    if (std::ranges::contains(report.findings, "SITE-UNCOVERED", &health::Finding::code)) {
+        page += site_paragraph("Whatever enters a queue that is not covered adds to the loss.", layout);
+    }
+    if (!status.excluded_vhosts.empty()) {
+        page += site_paragraph(
+            fmt::format("Not counted, as --vhosts leaves them out: {}.",
+                        site::first_and_more(status.excluded_vhosts | std::views::transform([](auto const& name) {
+                                                 return fmt::format("vhost \"{}\"", name);
+                                             }) |
+                                             std::ranges::to<std::vector>())),
+            layout);
+    }
     auto const most = std::ranges::max_element(status.queues, {}, &QueueStatus::repeated);
     if (most != status.queues.end() && most->repeated() > 0U && !status.why_kept(*most).empty()) {
         page += site_paragraph(
@@ -179,6 +193,7 @@ ordered_json site_status_json(SiteReport const& report)
          {"trimmed_at", status.trim ? ordered_json(base::format_time(status.trim->time)) : ordered_json()},
          {"synced_at", status.synced ? ordered_json(base::format_time(*status.synced)) : ordered_json()},
          {"drift", output::or_null<ordered_json>(status.drift)},
+         {"excluded_vhosts", status.excluded_vhosts},
          {"queues", queues},
          {"findings", findings}});
 }

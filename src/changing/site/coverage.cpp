@@ -80,6 +80,7 @@ QueueCoverage coverage_of_queue(topology::Model const& model, topology::Queue co
                          .behavior = model.behavior(queue),
                          .movable =
                              outlives_clients(as_durable) && queue.type != "stream" && !is_site_local(queue.name),
+                         .is_lasting = outlives_clients(as_durable),
                          .is_durable = queue.durable};
     if (queue.type == "stream") {
         set_gap(result, Gap::stream, "the messages and offsets of a stream stay at their site");

@@ -33,7 +33,8 @@ struct QueueCoverage {
     std::string note{};                        ///< the gap in words, or a limit of the coverage
     std::vector<topology::Binding> bindings{}; ///< those that are repeated for its link exchange
     topology::QueueBehavior behavior{};
-    bool movable = false; ///< a planned switch takes its messages along
+    bool movable = false;    ///< a planned switch takes its messages along
+    bool is_lasting = false; ///< it stays when its clients disconnect
     bool is_durable = true;
     bool is_draining = false;    ///< it has lost its last binding, and keeps its copies until it is empty
     bool uses_extra_bcc = false; ///< instead of `bindings`

@@ -36,6 +36,12 @@ topology::Queue const* find_queue(SiteFacts const& site, std::string const& vhos
     return found == site.vhosts.end() ? nullptr : found->second.model->queue(queue);
 }
 
+VhostFacts inspect_vhost(Site& site, std::string const& name)
+{
+    return {.model = std::make_shared<topology::Model const>(topology::get_topology(site.api(), name)),
+            .readings = get_readings(site, name)};
+}
+
 SiteFacts inspect(Site& site, Record const& record)
 {
     auto const overview = site.api().get(management::path::k_overview, management::read_overview, site.title());
@@ -55,8 +61,7 @@ SiteFacts inspect(Site& site, Record const& record)
     auto names = setup::vhosts_of(facts.state.setup);
     std::erase_if(names, [&](auto const& name) { return !pattern.matches(name) && !record.vhosts.contains(name); });
     for (auto const& name : accessible_vhosts(site, names)) {
-        VhostFacts vhost{.model = std::make_shared<topology::Model const>(topology::get_topology(site.api(), name)),
-                         .readings = get_readings(site, name)};
+        auto vhost = inspect_vhost(site, name);
         vhost.is_anchored = total_of(vhost.readings, k_anchor) > 0U;
         if (!vhost.is_anchored && vhost.model->queue(k_anchor) != nullptr) { // before its first tick
             auto const state = site.queue_state(name, k_anchor);

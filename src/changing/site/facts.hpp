@@ -37,6 +37,9 @@ bool has_user(setup::Desired const& definitions, std::string const& name);
 /// Null if the site has no such queue, or the vhost was not inspected.
 topology::Queue const* find_queue(SiteFacts const& site, std::string const& vhost, std::string const& queue);
 
+/// Needs no permission in the vhost, and so cannot tell whether it is anchored. Throws Error.
+VhostFacts inspect_vhost(Site& site, std::string const& name);
+
 /// Looks into the vhosts of the record, and those that its pattern matches. Throws Error.
 SiteFacts inspect(Site& site, Record const& record);
 

@@ -1,5 +1,6 @@
 #include "site/findings.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/units.hpp"
 #include "site/cautions.hpp"
 #include "site/plan.hpp"
@@ -29,6 +30,8 @@ public:
             for (auto const& queue : m_status.queues) {
                 judge_queue(queue);
             }
+            judge_empty_queues();
+            judge_vhosts();
         }
         std::ranges::stable_sort(m_findings, std::greater(), &health::Finding::severity);
         return std::move(m_findings);
@@ -154,14 +157,61 @@ private:
         }
     }
 
+    bool has_open_gap(QueueStatus const& queue) const
+    {
+        return queue.gap != Gap::none && queue.gap != Gap::excluded &&
+               !m_limits.accepted.contains(std::string(to_string(queue.gap)));
+    }
+
+    static bool is_exposed(QueueStatus const& queue)
+    {
+        return queue.messages > 0U || queue.proof == Proof::none_copied;
+    }
+
+    /// A queue that its consumers keep empty has messages at any other moment. One finding stands for each kind of gap.
+    void judge_empty_queues()
+    {
+        std::map<Gap, std::vector<QueueStatus const*>> by_gap;
+        for (auto const& queue : m_status.queues) {
+            if (has_open_gap(queue) && queue.is_lasting && !is_exposed(queue)) {
+                by_gap[queue.gap].push_back(&queue);
+            }
+        }
+        for (auto const& [gap, queues] : by_gap) {
+            auto const& first = *queues.front();
+            add({"SITE-UNCOVERED", Severity::warning, health::Object::of_queue(first.vhost, first.name),
+                 first.note + (queues.size() > 1
+                                   ? fmt::format("; likewise {}", base::counted(queues.size() - 1, "other queue"))
+                                   : ""),
+                 fmt::format("{}{}if such messages may be lost with the site, add --accept {}", first.remedy,
+                             first.remedy.empty() ? "" : "; ", to_string(gap))});
+        }
+    }
+
+    void judge_vhosts()
+    {
+        for (auto const& vhost : m_status.forbidden_vhosts) {
+            auto const messages =
+                m_status.total([&](QueueStatus const& queue) { return queue.vhost == vhost ? queue.messages : 0; });
+            add({"SITE-UNCOVERED", Severity::warning, vhost_object(vhost),
+                 fmt::format(R"(user "{}" does not have all permissions in it; it holds {})", m_status.user,
+                             messages ? base::counted(*messages, "message") : "an unknown number of messages"),
+                 fmt::format("leave it out with --vhosts of site setup, or at {}: {}", m_status.active.name,
+                             base::tool_line({"rabbitmqctl", "set_permissions", "-p", vhost},
+                                             {m_status.user, ".*", ".*", ".*"}))});
+        }
+    }
+
     void judge_queue(QueueStatus const& queue)
     {
         auto const object = health::Object::of_queue(queue.vhost, queue.name);
         std::string const gap(to_string(queue.gap));
         auto const remedy = queue.remedy.empty() ? "" : queue.remedy + "; ";
-        if (queue.gap != Gap::none && queue.gap != Gap::excluded &&
-            (queue.messages > 0U || queue.proof == Proof::none_copied) && !m_limits.accepted.contains(gap)) {
-            add({"SITE-UNCOVERED", Severity::warning, object, queue.note,
+        if (has_open_gap(queue) && is_exposed(queue)) {
+            add({"SITE-UNCOVERED", Severity::warning, object,
+                 queue.messages > 0U
+                     ? fmt::format("{}; it holds {}", queue.note, base::counted(*queue.messages, "message"))
+                     : queue.note,
                  remedy + "if its messages may be lost with the site, add --accept " + gap});
         }
         if (queue.bypassed > 0 && !m_limits.accepted.contains("default-exchange")) {
@@ -188,15 +238,16 @@ private:
                  "it, its buffer or its copy queue does not report a length",
                  "run rmqha monitor status for both sites"});
         } else if (queue.is_set_up && queue.gap == Gap::none && queue.uncopied() > 0U &&
-                   !m_limits.accepted.contains("default-exchange")) {
+                   !m_limits.accepted.contains("default-exchange") && !m_limits.accepted.contains(k_backlog_key)) {
             add({"SITE-NOT-COPIED", Severity::warning, object,
-                 fmt::format("no copy of {}: older than the setup, or sent through the default exchange",
+                 fmt::format("no copy of {}: older than its link, or sent through the default exchange",
                              base::counted(*queue.uncopied(), "message")),
-                 fmt::format("wait for its consumers, or: rmqha --context {0} --vhost {1} queue copy {2} {3} "
-                             "--to-context {4} --to-vhost {1} --accept plugin-queue",
-                             base::shell_word(m_status.active.name), base::shell_word(queue.vhost),
-                             base::shell_word(queue.name), base::shell_word(copy_queue(queue.name)),
-                             base::shell_word(m_status.standby.name))});
+                 fmt::format(
+                     "wait for its consumers, add --accept {5}, or: rmqha --context {0} --vhost {1} queue copy {2} {3} "
+                     "--to-context {4} --to-vhost {1} --accept plugin-queue",
+                     base::shell_word(m_status.active.name), base::shell_word(queue.vhost),
+                     base::shell_word(queue.name), base::shell_word(copy_queue(queue.name)),
+                     base::shell_word(m_status.standby.name), k_backlog_key)});
         }
         if (queue.repeated() > m_limits.repeats_max) {
             auto const why = m_status.why_kept(queue);
@@ -239,6 +290,21 @@ private:
 std::vector<health::Finding> findings_of(Status const& status, StatusLimits const& limits)
 {
     return Judge(status, limits).findings();
+}
+
+std::vector<health::Finding> uncopied_findings(Status status, StatusLimits const& limits)
+{
+    std::erase_if(status.queues,
+                  [](QueueStatus const& queue) { return !queue.is_lasting || queue.without_copy() == 0U; });
+    for (auto& queue : status.queues) {
+        queue.probe = ProbeResult::passed;
+    }
+    auto findings = findings_of(status, limits);
+    std::erase_if(findings, [](health::Finding const& one) {
+        return one.code != "SITE-UNCOVERED" && one.code != "SITE-NOT-COPIED" && one.code != "SITE-NOT-CHECKED" &&
+               one.code != "SITE-DOWN";
+    });
+    return findings;
 }
 
 } // namespace rmqha::site

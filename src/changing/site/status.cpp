@@ -24,12 +24,15 @@ public:
     {
     }
 
-    Status collect(std::optional<base::Duration> probe_timeout)
+    Status collect(StatusOptions const& options)
     {
         at_standby([&] { m_standby = inspect_all(m_pair.standby(), m_record); });
         at_active([&] {
             m_active = inspect_all(m_pair.active(), m_record);
             add_traffic(m_pair.active(), m_active);
+            if (options.sees_new_messages) {
+                add_new_messages();
+            }
         });
         m_status.active.version = m_active.state.version;
         m_status.standby.version = m_standby.state.version;
@@ -39,10 +42,11 @@ public:
         }
         at_standby([&] { read_standby(); });
         count();
-        if (probe_timeout && has_both()) {
-            send_probes(*probe_timeout);
+        if (options.probe_timeout && has_both()) {
+            send_probes(*options.probe_timeout);
         }
         recount();
+        at_active([&] { list_other_vhosts(); });
         at_active([&] { read_rates(); });
         m_status.time = m_pair.session().clock.wall();
         return std::move(m_status);
@@ -81,6 +85,7 @@ private:
             m_status.queues.push_back({.vhost = queue.vhost,
                                        .name = queue.name,
                                        .is_covered = queue.is_covered(),
+                                       .is_lasting = queue.is_lasting,
                                        .gap = queue.gap,
                                        .note = queue.note,
                                        .remedy = queue.remedy,
@@ -88,6 +93,41 @@ private:
                                        .bypassed = queue.bypassed,
                                        .doubtful = queue.doubtful,
                                        .uses_extra_bcc = queue.uses_extra_bcc});
+        }
+    }
+
+    void add_new_messages()
+    {
+        for (auto const& queue : coverage_of(m_active, m_record)) {
+            auto& readings = m_active.vhosts.at(queue.vhost).readings;
+            if (auto const one = readings.find(queue.name);
+                queue.movable && one != readings.end() && !one->second.is_current && one->second.total == 0) {
+                one->second.total = one->second.ready =
+                    m_pair.active().queue_state(queue.vhost, queue.name).value_or(amqp::QueueState{}).messages;
+            }
+        }
+    }
+
+    void list_other_vhosts()
+    {
+        m_status.user = m_active.user;
+        auto const matching = matching_vhosts(m_active.state.setup, m_record);
+        for (auto const& name : setup::vhosts_of(m_active.state.setup)) {
+            if (!matching.contains(name)) {
+                m_status.excluded_vhosts.insert(name);
+            } else if (!m_active.vhosts.contains(name)) {
+                m_status.forbidden_vhosts.insert(name);
+                auto const vhost = inspect_vhost(m_pair.active(), name);
+                for (auto const& queue : coverage_of(*vhost.model, m_record)) {
+                    m_status.queues.push_back({.vhost = name,
+                                               .name = queue.name,
+                                               .is_lasting = queue.is_lasting,
+                                               .note = "its vhost is not covered",
+                                               .messages = total_of(vhost.readings, queue.name),
+                                               .buffered = 0,
+                                               .copies = 0});
+                }
+            }
         }
     }
 
@@ -205,9 +245,13 @@ private:
     /// Buffers and copy queues report a tick late, so new messages look as if they had no copy.
     void recount()
     {
-        if (std::ranges::none_of(m_status.queues, [](auto const& queue) {
+        if (!has_both() || std::ranges::none_of(m_status.queues, [](auto const& queue) {
+                if (!queue.messages) { // a new stream has no length before its first tick
+                    return queue.is_lasting;
+                }
                 return queue.is_covered && queue.is_set_up &&
-                       queue.uncopied() > std::max({queue.bypassed, queue.seen_uncopied, queue.doubtful});
+                       queue.without_copy().value_or(UINT64_MAX) >
+                           std::max({queue.bypassed, queue.seen_uncopied, queue.doubtful});
             })) {
             return;
         }
@@ -222,7 +266,9 @@ private:
         at_standby([&] { refresh(m_pair.standby(), m_standby); });
         count();
         for (std::size_t i = 0; i < before.size(); ++i) {
-            m_status.queues[i].messages = std::min(m_status.queues[i].messages, before[i].messages);
+            if (before[i].messages) {
+                m_status.queues[i].messages = std::min(m_status.queues[i].messages, before[i].messages);
+            }
         }
     }
 
@@ -327,9 +373,9 @@ Count Status::total(std::function<Count(QueueStatus const&)> const& value) const
     return sum;
 }
 
-Status get_status(Pair& pair, std::optional<base::Duration> probe_timeout)
+Status get_status(Pair& pair, StatusOptions const& options)
 {
-    return StatusCollector(pair).collect(probe_timeout);
+    return StatusCollector(pair).collect(options);
 }
 
 } // namespace rmqha::site

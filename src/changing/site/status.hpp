@@ -16,6 +16,7 @@ struct QueueStatus {
     std::string vhost;
     std::string name;
     bool is_covered = false;
+    bool is_lasting = false; ///< see QueueCoverage
     Gap gap = Gap::none;
     std::string note{};
     std::string remedy{};
@@ -34,6 +35,8 @@ struct QueueStatus {
 
     /// Messages that are neither in the buffer nor at the standby, as far as traffic and lengths show.
     Count uncopied() const;
+    /// Those of its messages that have no copy, and will get none.
+    Count without_copy() const { return is_covered && messages != 0U ? uncopied() : messages; }
     /// See verdict_on().
     std::string_view verdict() const;
     /// If the active site died now.
@@ -62,8 +65,11 @@ struct Status {
     std::optional<std::chrono::system_clock::time_point> synced{};
     std::vector<LinkChange> orphans{};
     std::vector<std::string> emptied_vhosts{};
-    std::vector<std::string> unfenced{}; ///< users and clients that can use the standby
-    std::vector<std::string> strays{};   ///< queues of the applications that hold messages at the standby
+    std::set<std::string> excluded_vhosts{};  ///< of the active site, which --vhosts leaves out
+    std::set<std::string> forbidden_vhosts{}; ///< that it does not leave out, but in which rmqha lacks permissions
+    std::string user{};                       ///< rmqha's login at the active site
+    std::vector<std::string> unfenced{};      ///< users and clients that can use the standby
+    std::vector<std::string> strays{};        ///< queues of the applications that hold messages at the standby
     std::vector<std::pair<std::string, QueueKey>>
         unrouted{}; ///< sites and their queues of this kind that hold messages
     std::optional<TrimReport> trim{};
@@ -77,8 +83,12 @@ struct Status {
     Count total(std::function<Count(QueueStatus const&)> const& value) const;
 };
 
-/// `probe_timeout`: nothing sends no probes. A site that fails is part of the result. Throws Error if there is no
-/// record.
-Status get_status(Pair& pair, std::optional<base::Duration> probe_timeout);
+struct StatusOptions {
+    std::optional<base::Duration> probe_timeout{}; ///< nothing sends no probes
+    bool sees_new_messages = false;                ///< asks each quorum queue that was empty at its last tick
+};
+
+/// A site that fails is part of the result. Throws Error if there is no record.
+Status get_status(Pair& pair, StatusOptions const& options);
 
 } // namespace rmqha::site

@@ -8,6 +8,7 @@
 #include "site/follower.hpp"
 #include "site/lock.hpp"
 #include "site/vhost_trimmer.hpp"
+#include "topology/collect.hpp"
 
 #include <poll.h>
 
@@ -173,6 +174,7 @@ private:
             }
             receive_until({});
         }
+        count_new_vhosts(report);
         m_pair.refresh(); // a switch empties queues too
         m_pair.require_member(m_pair.standby());
         m_pair.require_member(m_pair.active());
@@ -196,6 +198,21 @@ private:
             write_trim_report(standby, report);
         }
         return event;
+    }
+
+    /// Those that the follower could not cover.
+    void count_new_vhosts(TrimReport& report)
+    {
+        report.is_complete = report.is_complete && m_follower->vhosts();
+        for (auto const& vhost : m_follower->vhosts().value_or(std::set<std::string>{})) {
+            if (m_pair.record().vhosts.contains(vhost)) {
+                continue;
+            }
+            for (auto const& [queue, depth] : topology::get_depths(m_pair.active().api(), vhost)) {
+                report.is_complete = report.is_complete && depth.total;
+                report.uncovered += management::is_site_queue(queue) ? 0 : depth.total.lower_bound();
+            }
+        }
     }
 
     Pair& m_pair;

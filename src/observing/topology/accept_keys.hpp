@@ -11,6 +11,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "amqp-1.0",
                                                                        "application",
                                                                        "auto-delete",
+                                                                       "backlog",
                                                                        "binding",
                                                                        "binding-arguments",
                                                                        "companion",
