@@ -6,6 +6,7 @@
 #include "output/json.hpp"
 #include "output/or_null.hpp"
 #include "site/plan.hpp"
+#include "site/rejoin.hpp"
 #include "site/switchover.hpp"
 
 #include <fmt/format.h>
@@ -22,6 +23,7 @@ struct SiteSwitchOptions {
     site::PairNames names;
     site::SwitchOptions wanted;
     bool resume = false;
+    bool delivers = false;
 };
 
 std::string definitions_text(Context& context, std::optional<site::SyncReport> const& report)
@@ -108,6 +110,7 @@ ordered_json switch_json(Context& context, site::Switch const& planned, site::Ou
                              {"steps", steps},
                              {"moved", outcome.moved},
                              {"set_aside", outcome.set_aside},
+                             {"undelivered", outcome.undelivered},
                              {"missing_users", outcome.missing_users}});
 }
 
@@ -121,10 +124,26 @@ std::string outcome_text(site::Pair& pair, site::Outcome const& outcome)
                                   standby, pair.command("rejoin"));
     }
     text += standby + " is the standby";
-    return text + (outcome.set_aside == 0
-                       ? "."
-                       : fmt::format(", and keeps {} in queues named QUEUE{}.",
-                                     base::counted(outcome.set_aside, "message"), site::k_set_aside_suffix));
+    return text + (outcome.set_aside == 0 ? "."
+                                          : fmt::format(", and keeps {} that {} has had too in queues named QUEUE{}.",
+                                                        base::counted(outcome.set_aside, "message"),
+                                                        pair.active().name(), site::k_set_aside_suffix));
+}
+
+/// A rejoin is not done while these wait.
+void add_undelivered(site::Pair& pair, site::Procedure const& procedure, site::Outcome& outcome)
+{
+    outcome.undelivered = procedure.is_rejoin ? site::count_undelivered(pair) : 0;
+}
+
+void require_delivered(site::Pair& pair, site::Outcome const& outcome)
+{
+    if (outcome.undelivered > 0) {
+        throw base::Error(ExitCode::partial,
+                          fmt::format("{} never had {} of the lost site; see the queues {}QUEUE", pair.active().title(),
+                                      base::counted(outcome.undelivered, "message"), site::k_undelivered_prefix),
+                          fmt::format("To deliver them, run `{}`.", pair.command("rejoin --deliver")));
+    }
 }
 
 ExitStatus run_switch(Context& context, site::Pair& pair, site::Switch const& planned)
@@ -136,10 +155,16 @@ ExitStatus run_switch(Context& context, site::Pair& pair, site::Switch const& pl
         for (auto const& step : procedure.steps) {
             page += site_paragraph("would " + step.text, console.layout(), 2);
         }
-        auto const idle = fmt::format("nothing to do: {} is active, and {} is the standby", pair.active().name(),
-                                      pair.standby().name());
+        site::Outcome outcome;
+        if (procedure.steps.empty()) {
+            add_undelivered(pair, procedure, outcome);
+        }
+        auto const idle =
+            fmt::format("{}{} is active, and {} is the standby", outcome.undelivered == 0 ? "nothing to do: " : "",
+                        pair.active().name(), pair.standby().name());
         answer(context, procedure.steps.empty() ? site_paragraph(idle, console.layout()) : page,
-               with_changed(context, switch_json(context, planned, {}), false));
+               with_changed(context, switch_json(context, planned, outcome), false));
+        require_delivered(pair, outcome);
         return ExitCode::ok;
     };
     if (procedure.steps.empty()) {
@@ -158,7 +183,8 @@ ExitStatus run_switch(Context& context, site::Pair& pair, site::Switch const& pl
                           .harms = procedure.harms ? procedure.harms() : safety::Harms{}};
     };
     auto const apply = [&] {
-        auto const outcome = site::run(pair, procedure);
+        auto outcome = site::run(pair, procedure);
+        add_undelivered(pair, procedure, outcome);
         answer(context, site_paragraph(outcome_text(pair, outcome), console.layout()),
                with_changed(context, switch_json(context, planned, outcome), true));
         if (!outcome.missing_users.empty()) {
@@ -167,6 +193,7 @@ ExitStatus run_switch(Context& context, site::Pair& pair, site::Switch const& pl
                 fmt::format("{} lacks the users {}", pair.active().title(), fmt::join(outcome.missing_users, ", ")),
                 "Create them there, with their permissions. The switch itself is finished.");
         }
+        require_delivered(pair, outcome);
         return ExitCode::ok;
     };
     return run_change(context, {.plan = plan, .preview = preview, .apply = apply, .cluster = pair_title(pair)});
@@ -189,7 +216,7 @@ ExitStatus rejoin_site(Context& context, SiteSwitchOptions const& options)
 {
     site::Pair pair(context, checked(context, options.names), "site rejoin");
     pair.refresh();
-    return run_switch(context, pair, {site::plan_rejoin(pair, context.accepted())});
+    return run_switch(context, pair, {site::plan_rejoin(pair, {context.accepted(), options.delivers})});
 }
 
 } // namespace
@@ -233,9 +260,11 @@ void add_site_switch(Command site)
     auto rejoining = std::make_shared<SiteSwitchOptions>();
     auto const rejoin = site.add_command("rejoin", "Make a site that is back after a disaster the standby");
     add_pair(rejoin, rejoining->names);
+    rejoin.add_flag("--deliver", rejoining->delivers, "also deliver the messages that the active site never had");
     add_accept(rejoin, with_loss_keys({"max-length", "max-length-bytes", "unreadable-messages"}), k_accept_help);
     rejoin.set_examples(
-        {{"rmqha site rejoin --active west --standby east", "fence east, and deliver its late messages at west"}});
+        {{"rmqha site rejoin --active west --standby east", "fence east, and deliver its late messages at west"},
+         {"rmqha site rejoin --active west --standby east --deliver", "also those that had no copy"}});
     rejoin.set_action({needs::k_sites | Need::publishing, Effect::changes, Scope::sites}, rejoin_site, rejoining);
 }
 

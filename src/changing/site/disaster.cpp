@@ -1,10 +1,10 @@
 #include "output/console.hpp"
 #include "site/expiring.hpp"
 #include "site/fence.hpp"
+#include "site/receipts.hpp"
 #include "site/stranded.hpp"
 #include "site/switch_steps.hpp"
 #include "topology/message_count.hpp"
-#include "transfer/scan.hpp"
 
 #include <algorithm>
 
@@ -83,26 +83,6 @@ Step attempted_fence(Handover const& handover)
     return step;
 }
 
-/// The active site has had copies of most of them, but not of those that are not covered.
-void set_messages_aside(Pair& pair, std::set<std::string> const& accepted, Outcome& outcome)
-{
-    constexpr std::size_t k_longest_name = 255 - k_set_aside_suffix.size();
-    auto& site = pair.standby();
-    auto const queues = coverage_of(inspect_all(site, pair.record()), pair.record());
-    std::vector<Route> routes;
-    for (auto const& queue : queues) {
-        if (queue.movable) {
-            routes.push_back({.vhost = queue.vhost,
-                              .from = queue.name,
-                              .to = queue.name.substr(0, k_longest_name) + std::string(k_set_aside_suffix),
-                              .declares_target = true});
-        }
-    }
-    Drain drain(site, site, accepted);
-    drain.finish(routes);
-    outcome.set_aside += drain.moved();
-}
-
 } // namespace
 
 Switch plan_disaster_switch(Handover const& handover)
@@ -121,7 +101,14 @@ Switch plan_disaster_switch(Handover const& handover)
         result.bounds = bounds_of(handover);
         result.procedure.question =
             fmt::format("give up {}, and make {} the active site", handover.from.title(), handover.to.title());
-        steps.push_back(decision_step(handover, Phase::promoting));
+        auto step = decision_step(handover, Phase::promoting);
+        step.work = [handover, decide = step.work](Outcome& outcome) {
+            for (auto const& vhost : accessible_vhosts(handover.to, handover.pair.record().vhosts)) {
+                start_receipts(handover.to, vhost);
+            }
+            decide(outcome);
+        };
+        steps.push_back(step);
     }
     bool const is_open = is_decided && phase == Phase::promoted;
     if (!is_open) {
@@ -149,45 +136,6 @@ Switch plan_disaster_switch(Handover const& handover)
     steps.push_back(
         phase_step(pair, Phase::promoted, fmt::format("record that {} has to rejoin", handover.from.title())));
     return result;
-}
-
-Procedure plan_rejoin(Pair& pair, std::set<std::string> const& accepted)
-{
-    auto const phase = pair.record().phase;
-    auto& active = pair.active();
-    auto& lost = pair.standby();
-    pair.require_member(active);
-    pair.require_member(lost);
-    Procedure procedure{.target = active.name(), .sites = {&active, &lost}};
-    auto const last = phase_step(pair, Phase::steady, fmt::format("record that {} is the standby", lost.title()));
-    if (phase == Phase::steady) {
-        if (pair.has_stale_record()) {
-            procedure.steps.push_back(last);
-        }
-        return procedure;
-    }
-    if (phase != Phase::promoted) {
-        throw base::Error(base::ExitCode::no, fmt::format("the switch to {} is not finished", active.title()),
-                          fmt::format("Run `{}`.", pair.command("switch --resume")));
-    }
-    procedure.question = fmt::format("fence {}, set its messages aside, and make it the standby", lost.title());
-    procedure.harms = harms_of_fence(lost, fence_scope(pair.record(), pair.record().standby(), lost.user()));
-    procedure.steps = {fence_step(pair, lost),
-                       {"set-aside", fmt::format("move its messages to queues named QUEUE{}", k_set_aside_suffix),
-                        [&, accepted](Outcome& outcome) {
-                            require_no_clients(pair, lost);
-                            set_messages_aside(pair, accepted, outcome);
-                        }},
-                       {"flush", "wait until its buffers have crossed the links",
-                        [&, leaves = accepted.contains(transfer::Scan::k_unreadable_key)](Outcome& /*outcome*/) {
-                            await_empty(
-                                buffers_of(lost, inspect_all(lost, pair.record()), inspect_all(active, pair.record())),
-                                leaves ? Emptying::wait_but_for_withheld : Emptying::wait);
-                        }},
-                       {"deliver-late", "deliver these late messages at " + active.title(),
-                        [&pair, accepted](Outcome& outcome) { deliver_all_copies(pair, accepted, outcome); }},
-                       last};
-    return procedure;
 }
 
 } // namespace rmqha::site

@@ -4,6 +4,7 @@
 #include "output/console.hpp"
 #include "site/copy_headers.hpp"
 #include "site/fence.hpp"
+#include "site/receipts.hpp"
 #include "topology/message_count.hpp"
 #include "transfer/move.hpp"
 #include "transfer/scan.hpp"
@@ -135,17 +136,27 @@ void Drain::move(Route const& route)
     if (route.declares_target) {
         m_target.declare_quorum_queue(route.vhost, route.to);
     }
+    auto const original = original_queue(route.from);
+    ReceiptWriter receipts(m_target, route.vhost);
+    std::function<void(amqp::Delivery const&)> observe;
+    if (original == route.to && has_receipts(m_target, route.vhost)) {
+        observe = [&](amqp::Delivery const& delivery) { receipts.add(receipt_of(original, delivery)); };
+    }
     transfer::Move move(m_source.session(route.vhost), m_target.session(route.vhost),
                         {.from = route.from,
                          .to = route.to,
                          .accepted = m_accepted,
                          .compared = true,
-                         .edit_properties = original_queue(route.from).empty() ? nullptr : original_properties});
+                         .selection = route.selection,
+                         .keys = is_site_local(route.to) ? transfer::Keys::kept : transfer::Keys::as_needed,
+                         .edit_properties = original.empty() ? nullptr : original_properties,
+                         .observe = observe});
     move.run([&](messaging::Ledger const& ledger, std::size_t /*in_flight*/, std::string const& /*node*/,
                  std::optional<std::uint64_t> /*total*/) {
         console.progress(fmt::format("{}: {} of {}", route.to, base::format_count(ledger.confirmed),
                                      base::format_count(move.messages())));
     });
+    receipts.flush();
     auto const& report = move.report();
     m_moved += report.tally.done;
     if (report.alterations.user_id > 0 && !std::exchange(m_warned_of_user_ids, true)) {

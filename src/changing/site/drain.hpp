@@ -2,6 +2,7 @@
 
 #include "site/facts.hpp"
 #include "site/site.hpp"
+#include "transfer/selection.hpp"
 
 namespace rmqha::site {
 
@@ -10,7 +11,8 @@ struct Route {
     std::string vhost;
     std::string from;
     std::string to;
-    bool declares_target = false; ///< as a quorum queue, once there is a message for it
+    bool declares_target = false;    ///< as a quorum queue, once there is a message for it
+    transfer::Selection selection{}; ///< only for Drain::move()
 };
 
 /// From the applications' queues to those of the same names at the other site. Pure.
@@ -24,6 +26,9 @@ class Drain {
 public:
     /// `accepted`: keys of --accept, as `queue move` takes them.
     Drain(Site& source, Site& target, std::set<std::string> accepted);
+
+    /// One pass over one queue. Throws Error(partial) if a message stays that should have moved.
+    void move(Route const& route);
 
     /// Moves what is ready and fits. Throws Error only if a site fails.
     void start(std::vector<Route> const& routes);
@@ -40,8 +45,6 @@ private:
     };
 
     Pass pass(std::vector<Route> const& routes);
-    void move(Route const& route);
-
     Site& m_source;
     Site& m_target;
     std::set<std::string> m_accepted;

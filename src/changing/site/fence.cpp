@@ -32,14 +32,6 @@ std::vector<Permission> get_permissions(Site& site)
         site.title() + ": permissions");
 }
 
-std::vector<Permission> open_permissions(Site& site, FenceScope const& scope)
-{
-    auto permissions = get_permissions(site);
-    std::erase_if(permissions,
-                  [&](Permission const& one) { return !scope.includes(one.vhost, one.user) || !gives_access(one); });
-    return permissions;
-}
-
 std::vector<management::User> get_users(Site& site)
 {
     return site.api().get(management::path::k_users, management::read_users, site.title() + ": users");
@@ -200,6 +192,14 @@ std::set<std::string> accessible_vhosts(Site& site, std::set<std::string> const&
         }
     }
     return accessible;
+}
+
+std::vector<Permission> open_permissions(Site& site, FenceScope const& scope)
+{
+    auto permissions = get_permissions(site);
+    std::erase_if(permissions,
+                  [&](Permission const& one) { return !scope.includes(one.vhost, one.user) || !gives_access(one); });
+    return permissions;
 }
 
 void grant(Site& site, Permission const& permission)

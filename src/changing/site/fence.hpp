@@ -34,6 +34,9 @@ std::vector<Permission> permissions_in(setup::Desired const& definitions, FenceS
 /// Those of the vhosts that exist, and in which rmqha's login may do everything.
 std::set<std::string> accessible_vhosts(Site& site, std::set<std::string> const& vhosts);
 
+/// Those in force that are within the scope, and give access.
+std::vector<Permission> open_permissions(Site& site, FenceScope const& scope);
+
 void grant(Site& site, Permission const& permission);
 
 /// Revokes the permissions, closes the connections, and returns once both are gone. Users with the tag monitoring keep

@@ -135,6 +135,11 @@ private:
                  fmt::format("rmqha --context {} queue move QUEUE --to-context {}",
                              base::shell_word(m_status.standby.name), base::shell_word(m_status.active.name))});
         }
+        if (m_status.undelivered > 0) {
+            add({"SITE-UNDELIVERED", Severity::warning,
+                 health::Object::described_as(base::counted(m_status.undelivered, "message")),
+                 "the lost site had them, and they have reached no consumer since", command("rejoin --deliver")});
+        }
         for (auto const& [site, queue] : m_status.unrouted) {
             add({"SITE-UNROUTED", Severity::warning, health::Object::of_queue(queue.first, queue.second),
                  "its messages were in a queue that was deleted, or came just after a binding was; no other queue may "

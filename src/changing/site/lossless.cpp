@@ -35,7 +35,8 @@ bool is_risky(Plan const& plan, setup::Change const& change)
         return false;
     }
     if (setup::is_deletion(change) &&
-        (id.kind == setup::Kind::queue ? !change.messages.is_zero() || change.connections > 0U
+        (id.kind == setup::Kind::queue ? !change.messages.is_zero() || change.connections > 0U ||
+                                             has_messages(plan.standby, id.vhost, undelivered_queue(id.names.front()))
                                        : is_delayed(setup::exchange_of(change.before)))) {
         return true;
     }

@@ -43,9 +43,11 @@ inline constexpr char const* k_change_lock = "rmqha.site.lock.change";
 /// Holds one message. A cluster that was rebuilt from its definitions has empty queues, but this one is empty too.
 inline constexpr char const* k_anchor = "rmqha.site.anchor";
 
+inline constexpr char const* k_receipts = "rmqha.site.receipts"; ///< a queue and its exchange; see receipts.hpp
 inline constexpr std::string_view k_copy_prefix = "rmqha.site.copy.";
 inline constexpr std::string_view k_expired_prefix = "rmqha.site.expired.";
 inline constexpr std::string_view k_unrouted_prefix = "rmqha.site.unrouted.";
+inline constexpr std::string_view k_undelivered_prefix = "rmqha.site.undelivered.";
 inline constexpr std::string_view k_link_prefix = "rmqha.site.from-";
 inline constexpr std::string_view k_buffer_prefix = "federation: rmqha.site.";
 inline constexpr std::string_view k_set_aside_suffix = ".before-switch";
@@ -118,10 +120,18 @@ inline std::string unrouted_queue(std::string const& queue)
     return std::string(k_unrouted_prefix) + queue;
 }
 
+/// Keeps the messages of a lost site that the other has not delivered.
+inline std::string undelivered_queue(std::string const& queue)
+{
+    constexpr std::size_t k_longest = 255 - k_undelivered_prefix.size();
+    return std::string(k_undelivered_prefix) +
+           (queue.size() <= k_longest ? queue : fmt::format("{:016x}", base::digest(queue)));
+}
+
 /// Whether the queue holds messages for the operator to decide on. It outlasts its link.
 inline bool is_kept_queue(std::string_view name)
 {
-    return name.starts_with(k_unrouted_prefix);
+    return name.starts_with(k_unrouted_prefix) || name.starts_with(k_undelivered_prefix);
 }
 
 /// The queue whose copies are in this copy queue or expired queue; empty for any other name.

@@ -1,8 +1,9 @@
 #include "site/procedure.hpp"
 
+#include "base/broker_tool.hpp"
 #include "output/console.hpp"
+#include "policy/pattern.hpp"
 #include "procedure/journal.hpp"
-#include "site/fence.hpp"
 #include "site/lock.hpp"
 
 namespace rmqha::site {
@@ -41,10 +42,38 @@ Step phase_step(Pair& pair, Phase phase, std::string text)
             }};
 }
 
+FenceScope fence_scope_of(Pair& pair, Site& site)
+{
+    auto scope = fence_scope(pair.record(), pair.slot_of(site), site.user());
+    if (is_after_disaster(pair.record().phase)) {
+        policy::Pattern const pattern(pair.record().vhost_pattern);
+        for (auto const& vhost :
+             site.api().get(management::path::k_vhosts, management::read_vhosts, site.title() + ": vhosts")) {
+            if (pattern.matches(vhost.name)) {
+                scope.vhosts.insert(vhost.name);
+            }
+        }
+    }
+    return scope;
+}
+
+void fence_site(Pair& pair, Site& site)
+{
+    auto const scope = fence_scope_of(pair, site);
+    for (auto const& one : open_permissions(site, scope)) {
+        if (!pair.record().vhosts.contains(one.vhost)) { // nothing else keeps them
+            pair.session().console.warn(fmt::format(R"({} does not have vhost "{}". To admit its user there: {})",
+                                                    pair.active().title(), one.vhost,
+                                                    base::tool_line({"rabbitmqctl", "set_permissions", "-p", one.vhost},
+                                                                    {one.user, one.configure, one.write, one.read})));
+        }
+    }
+    fence(site, scope);
+}
+
 Step fence_step(Pair& pair, Site& site)
 {
-    return {"fence", "fence the clients of " + site.title(),
-            [&](Outcome& /*outcome*/) { fence(site, fence_scope(pair.record(), pair.slot_of(site), site.user())); }};
+    return {"fence", "fence the clients of " + site.title(), [&](Outcome& /*outcome*/) { fence_site(pair, site); }};
 }
 
 } // namespace rmqha::site

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "safety/harms.hpp"
+#include "site/fence.hpp"
 #include "site/pair.hpp"
 
 #include <functional>
@@ -11,6 +12,7 @@ namespace rmqha::site {
 struct Outcome {
     std::uint64_t moved = 0;                  ///< into the queues of the active site
     std::uint64_t set_aside = 0;              ///< at the site that has rejoined
+    std::uint64_t undelivered = 0;            ///< see count_undelivered()
     std::vector<std::string> missing_users{}; ///< whose clients the active site cannot admit
 };
 
@@ -28,6 +30,7 @@ struct Procedure {
     std::vector<Site*> sites{};             ///< that it locks
     std::string question{};                 ///< empty if it was agreed to in an earlier run
     std::function<safety::Harms()> harms{}; ///< of its fence, now; null as the question is empty
+    bool is_rejoin = false;
 };
 
 /// Takes the steps under the lock, with a note and a journal line for each. Throws Error, whose hint says how to go on.
@@ -36,6 +39,10 @@ Outcome run(Pair& pair, Procedure const& procedure);
 /// A step that only changes the phase of the record.
 Step phase_step(Pair& pair, Phase phase, std::string text);
 
+/// After a disaster, it also takes in the vhosts that the standby never got.
+FenceScope fence_scope_of(Pair& pair, Site& site);
+/// Throws Error.
+void fence_site(Pair& pair, Site& site);
 Step fence_step(Pair& pair, Site& site);
 
 } // namespace rmqha::site

@@ -154,6 +154,7 @@ private:
                     if (name.starts_with(k_unrouted_prefix) && reading.total > 0) {
                         m_status.unrouted.emplace_back(site->name, QueueKey{vhost, name});
                     }
+                    m_status.undelivered += name.starts_with(k_undelivered_prefix) ? reading.total : 0;
                 }
             }
         }

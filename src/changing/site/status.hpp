@@ -71,7 +71,8 @@ struct Status {
     std::vector<std::string> unfenced{};      ///< users and clients that can use the standby
     std::vector<std::string> strays{};        ///< queues of the applications that hold messages at the standby
     std::vector<std::pair<std::string, QueueKey>>
-        unrouted{}; ///< sites and their queues of this kind that hold messages
+        unrouted{};                ///< sites and their queues of this kind that hold messages
+    std::uint64_t undelivered = 0; ///< messages that a rejoin has found
     std::optional<TrimReport> trim{};
     bool is_trimming = false;      ///< an instance of `site run` has the lock
     bool shares_link_user = false; ///< see has_shared_link_user()

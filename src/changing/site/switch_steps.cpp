@@ -103,7 +103,7 @@ std::vector<Place> buffers_of(Site& site, SiteFacts const& facts, SiteFacts cons
 
 void require_no_clients(Pair& pair, Site& site)
 {
-    auto const clients = get_clients(site, fence_scope(pair.record(), pair.slot_of(site), site.user())).with_access;
+    auto const clients = get_clients(site, fence_scope_of(pair, site)).with_access;
     if (!clients.empty()) {
         throw base::Error(
             base::ExitCode::partial,

@@ -38,7 +38,4 @@ struct Switch {
 /// The options must outlive the result.
 Switch plan_switch(Pair& pair, SwitchOptions const& options);
 
-/// Makes the site that was lost in a disaster the standby. Changes nothing. Throws Error.
-Procedure plan_rejoin(Pair& pair, std::set<std::string> const& accepted);
-
 } // namespace rmqha::site

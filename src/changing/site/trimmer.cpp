@@ -4,9 +4,9 @@
 #include "base/units.hpp"
 #include "config/credentials.hpp"
 #include "output/console.hpp"
-#include "site/fence.hpp"
 #include "site/follower.hpp"
 #include "site/lock.hpp"
+#include "site/procedure.hpp"
 #include "site/vhost_trimmer.hpp"
 #include "topology/collect.hpp"
 
@@ -143,7 +143,7 @@ private:
         if (!m_pair.is_member(lost)) {
             return {"waiting", fmt::format("waiting to fence {} when it returns", lost.title())};
         }
-        fence(lost, fence_scope(m_record, m_record.standby(), lost.user()));
+        fence_site(m_pair, lost);
         return {"fenced", fmt::format("{} is back, and fenced; next: {}", lost.title(), m_pair.command("rejoin"))};
     }
 

@@ -49,6 +49,8 @@ struct MoveOrder {
     /// Changes the encoded properties of each message; may be null.
     std::string (*edit_properties)(std::string const& encoded) = nullptr;
 
+    std::function<void(amqp::Delivery const&)> observe{}; ///< sees each message before it is forwarded
+
     char const* verb() const { return copy ? "copy" : retry ? "retry" : "move"; }
 };
 

@@ -253,6 +253,12 @@ PumpOptions Move::Run::pump_options(Forwarder& forwarder, Quota const& quota)
     auto const& settings = m_here.settings();
     // Which message no longer fits shows only when it is delivered: let that one be all that has to go back.
     std::uint16_t const window = quota.bytes && m_browsing.has_low_limit() ? 1 : m_order.window;
+    auto const forward = [this, &forwarder](amqp::Delivery& delivery, messaging::Message& into) {
+        if (m_order.observe) {
+            m_order.observe(delivery);
+        }
+        return forwarder.forward(delivery, into);
+    };
     PumpOptions options{.source = reading_options(m_order.from),
                         .target = {.window = window,
                                    .one_target = m_target.has_value(),
@@ -263,7 +269,7 @@ PumpOptions Move::Run::pump_options(Forwarder& forwarder, Quota const& quota)
                                    .retry_delay = settings.retry_delay,
                                    .deadline = m_deadline,
                                    .run = {}},
-                        .passage = {.forward = std::bind_front(&Forwarder::forward, &forwarder),
+                        .passage = {.forward = forward,
                                     .copy = m_order.copy && !m_source.is_stream(),
                                     .remember = m_order.verify,
                                     .window = window,
