@@ -180,6 +180,7 @@ ExitStatus run_switch(Context& context, site::Pair& pair, site::Switch const& pl
     }
     auto const plan = [&] {
         return ChangePlan{.question = procedure.question,
+                          .obstacles = procedure.obstacles,
                           .harms = procedure.harms ? procedure.harms() : safety::Harms{}};
     };
     auto const apply = [&] {
@@ -203,6 +204,7 @@ ExitStatus switch_sites(Context& context, SiteSwitchOptions const& options)
 {
     auto wanted = options.wanted;
     wanted.accepted = context.accepted();
+    wanted.is_preview = context.dry_run();
     site::Pair pair(context, checked(context, options.names), "site switch");
     pair.refresh();
     if (options.resume && pair.record().phase == site::Phase::steady && !pair.has_stale_record()) {
@@ -243,8 +245,9 @@ void add_site_switch(Command site)
                      "shell command that moves the clients, run once the new site admits them");
     command.add_duration("--hook-timeout", wanted.hook_timeout, "longest time for each hook (default 5m)");
     add_accept(command,
-               with_loss_keys({"stream", "transient", "name", "unreadable-messages", site::k_foreign_links_key,
-                               site::k_unfenced_key, "max-length", "max-length-bytes"}),
+               with_loss_keys({"stream", "transient", "name", "unreadable-messages", "delay-queue", "user-id",
+                               "amqp-1.0", site::k_broken_links_key, site::k_foreign_links_key, site::k_unfenced_key,
+                               "max-length", "max-length-bytes"}),
                k_accept_help);
     add_resume(command, options->resume);
     command.set_examples({{"rmqha site switch --active east --standby west --hook ./move-dns",
@@ -261,7 +264,8 @@ void add_site_switch(Command site)
     auto const rejoin = site.add_command("rejoin", "Make a site that is back after a disaster the standby");
     add_pair(rejoin, rejoining->names);
     rejoin.add_flag("--deliver", rejoining->delivers, "also deliver the messages that the active site never had");
-    add_accept(rejoin, with_loss_keys({"max-length", "max-length-bytes", "unreadable-messages"}), k_accept_help);
+    add_accept(rejoin, with_loss_keys({"max-length", "max-length-bytes", "unreadable-messages", "user-id"}),
+               k_accept_help);
     rejoin.set_examples(
         {{"rmqha site rejoin --active west --standby east", "fence east, and deliver its late messages at west"},
          {"rmqha site rejoin --active west --standby east --deliver", "also those that had no copy"}});

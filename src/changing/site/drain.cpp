@@ -6,6 +6,7 @@
 #include "site/fence.hpp"
 #include "site/receipts.hpp"
 #include "topology/message_count.hpp"
+#include "transfer/forwarder.hpp"
 #include "transfer/move.hpp"
 #include "transfer/scan.hpp"
 
@@ -130,6 +131,12 @@ Drain::Drain(Site& source, Site& target, std::set<std::string> accepted)
 {
 }
 
+void Drain::keep_intact()
+{
+    m_keeps_intact = true;
+    m_accepted.insert("delay-queue");
+}
+
 void Drain::move(Route const& route)
 {
     auto& console = m_source.session().console;
@@ -149,6 +156,7 @@ void Drain::move(Route const& route)
                          .compared = true,
                          .selection = route.selection,
                          .keys = is_site_local(route.to) ? transfer::Keys::kept : transfer::Keys::as_needed,
+                         .keeps_intact = m_keeps_intact,
                          .edit_properties = original.empty() ? nullptr : original_properties,
                          .observe = observe});
     move.run([&](messaging::Ledger const& ledger, std::size_t /*in_flight*/, std::string const& /*node*/,
@@ -159,7 +167,8 @@ void Drain::move(Route const& route)
     receipts.flush();
     auto const& report = move.report();
     m_moved += report.tally.done;
-    if (report.alterations.user_id > 0 && !std::exchange(m_warned_of_user_ids, true)) {
+    if (report.alterations.user_id > 0 && !m_accepted.contains(transfer::k_user_id_key) &&
+        !std::exchange(m_warned_of_user_ids, true)) {
         console.warn_incomplete(
             fmt::format("messages lose their user-id, because \"{}\" lacks the tag impersonator", m_target.user()));
     }
@@ -172,7 +181,12 @@ void Drain::move(Route const& route)
             "Start its consumers, or raise its limit. Unless it rejects publishes, --accept "
             "max-length,max-length-bytes makes room by dropping the messages that it holds now, which may be newer.");
     }
-    if (report.tally.failed > 0) {
+    if (report.tally.failed > 0 && !report.hazard_key.empty()) {
+        m_halted.try_emplace({route.vhost, route.from}, base::ExitCode::partial,
+                             fmt::format("messages are left in {} at {}: {}", queue_title(route.vhost, route.from),
+                                         m_source.title(), report.hazard_text),
+                             fmt::format("To move them all the same, add --accept {}.", report.hazard_key));
+    } else if (report.tally.failed > 0) {
         throw base::Error(base::ExitCode::partial, report.tally.first_failure,
                           transfer::size_remedy(report.tally.first_failure));
     }
@@ -183,6 +197,9 @@ Drain::Pass Drain::pass(std::vector<Route> const& routes)
     Pass result;
     bool closed_trimmers = false;
     for (auto const& route : routes) {
+        if (m_halted.contains({route.vhost, route.from})) {
+            continue;
+        }
         try {
             auto const read = [&] {
                 return m_source.queue_state(route.vhost, route.from).value_or(amqp::QueueState{});
@@ -231,12 +248,16 @@ void Drain::finish(std::vector<Route> const& routes)
     }
     for (Countdown countdown(m_source.session().clock);; pause(m_source.session(), k_poll_interval)) {
         bool const was_quiet = countdown.has_been_quiet();
+        std::erase_if(places, [&](Place const& one) { return m_halted.contains({one.vhost, one.queue}); });
         auto const remainder = remainder_of(
             places, m_accepted.contains(transfer::Scan::k_unreadable_key) ? Withheld::left : Withheld::counted);
         auto const result = pass(routes);
         if (result.found > 0 || result.obstacle) {
             countdown.saw_work();
         } else if (remainder.places.empty() && (remainder.is_current || was_quiet)) {
+            if (!m_halted.empty()) {
+                throw base::Error(m_halted.begin()->second);
+            }
             return;
         }
         if (countdown.is_stalled(result.found)) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "site/facts.hpp"
+#include "site/probe.hpp"
 #include "site/site.hpp"
 #include "transfer/selection.hpp"
 
@@ -27,6 +28,11 @@ public:
     /// `accepted`: keys of --accept, as `queue move` takes them.
     Drain(Site& source, Site& target, std::set<std::string> accepted);
 
+    /// From now on, a message stays if it would lose properties, and so do those behind it. Delays are the caller's to
+    /// judge:
+    /// behind a fence, every queue with a TTL looks like a delay queue.
+    void keep_intact();
+
     /// One pass over one queue. Throws Error(partial) if a message stays that should have moved.
     void move(Route const& route);
 
@@ -48,6 +54,8 @@ private:
     Site& m_source;
     Site& m_target;
     std::set<std::string> m_accepted;
+    bool m_keeps_intact = false;
+    std::map<QueueKey, base::Error> m_halted; ///< by such a message; each further try would count as a failed delivery
     std::uint64_t m_moved = 0;
     bool m_warned_of_user_ids = false;
 };

@@ -269,7 +269,10 @@ private:
             auto const& link = *queue.link;
             add({"SITE-LINK-DOWN", Severity::critical, object,
                  link.error.empty() ? "its link is " + link.status : "its link is down: " + link.error,
-                 queue.is_set_up
+                 link.refuses_size()
+                     ? fmt::format("raise max_message_size in rabbitmq.conf at {}; the link reconnects by itself",
+                                   m_status.standby.name)
+                 : queue.is_set_up
                      ? size_advice() +
                            "check that the standby's nodes reach the active site; the link reconnects by itself"
                      : command("setup")});

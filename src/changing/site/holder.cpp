@@ -60,6 +60,7 @@ void Holder::on_delivery(amqp::Delivery&& delivery)
         m_last_of_other_priority = m_last;
     }
     m_distinct += !delivery.redelivered && is_first_copy(properties) ? 1U : 0U;
+    m_traits.add(properties);
     m_last = delivery.delivery_tag;
     if (auto const now = m_clock.now(); m_marks.empty() || m_marks.back().time < now) {
         m_marks.push_back({now + std::chrono::seconds(1)});
@@ -84,6 +85,9 @@ std::uint64_t Holder::trim(base::TimePoint before)
     }
     if (m_full.empty() && m_finished > m_trimmed) { // only the newest consumer may get more, so that order is kept
         m_channel->ack(m_trimmed = m_finished, true);
+    }
+    if (held() == 0) {
+        m_traits = {};
     }
     return m_trimmed - earlier;
 }

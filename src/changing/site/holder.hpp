@@ -1,6 +1,7 @@
 #pragma once
 
 #include "amqp/channel.hpp"
+#include "site/message_traits.hpp"
 
 #include <deque>
 #include <memory>
@@ -33,6 +34,9 @@ public:
     /// Copies so far that came over the link, and are known to be no duplicates.
     std::uint64_t distinct() const { return m_distinct; }
     bool has_mixed_priorities() const { return m_last_of_other_priority > m_trimmed; }
+    /// Of the copies since it last held none.
+    MessageTraits const& traits() const { return m_traits; }
+
     /// Call it when all copies so far are known to have had an original in the queue.
     void note_routed() { m_routed = m_last; }
     /// How many of those it still holds. They are the oldest.
@@ -64,6 +68,7 @@ private:
     base::Clock const& m_clock;
     std::string m_consumer;
     std::deque<Window> m_full;
+    MessageTraits m_traits;
     bool m_cancelled = false;
     std::deque<Mark> m_marks;
     std::uint64_t m_last = 0; ///< delivery tags

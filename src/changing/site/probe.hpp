@@ -18,6 +18,7 @@ struct LinkState {
     std::string status = "missing"; ///< or "running", "starting", "error"
     std::string error{};
 
+    bool refuses_size() const { return error.contains("message size"); }
     bool is_running() const { return status == "running"; }
 };
 

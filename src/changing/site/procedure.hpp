@@ -3,6 +3,7 @@
 #include "safety/harms.hpp"
 #include "site/fence.hpp"
 #include "site/pair.hpp"
+#include "topology/difference.hpp"
 
 #include <functional>
 
@@ -30,6 +31,7 @@ struct Procedure {
     std::vector<Site*> sites{};             ///< that it locks
     std::string question{};                 ///< empty if it was agreed to in an earlier run
     std::function<safety::Harms()> harms{}; ///< of its fence, now; null as the question is empty
+    std::vector<topology::Obstacle> obstacles{};
     bool is_rejoin = false;
 };
 

@@ -8,12 +8,14 @@ namespace rmqha::site {
 
 // Keys of --accept, besides the gaps of coverage.
 inline constexpr char const* k_foreign_links_key = "links";
+inline constexpr char const* k_broken_links_key = "broken-links";
 inline constexpr char const* k_unfenced_key = "unfenced-clients";
 
 struct SwitchOptions {
     std::string target; ///< the context of the site that is to be active
     bool disaster = false;
-    bool force = false; ///< a disaster, though the old site answers
+    bool force = false;      ///< a disaster, though the old site answers
+    bool is_preview = false; ///< it reads no message of an application
     std::set<std::string> accepted{};
     std::string fence_hook{}; ///< shell commands
     std::string hook{};

@@ -10,6 +10,19 @@
 
 namespace rmqha::site {
 
+// NOLINTBEGIN(misc-use-internal-linkage): nlohmann finds them by the namespace of the type
+void to_json(nlohmann::json& json, MessageTraits const& traits)
+{
+    json = {
+        {"user_id", traits.has_user_id}, {"amqp10", traits.has_amqp10_marks}, {"ttl_ms", traits.longest_ttl.count()}};
+}
+
+void from_json(nlohmann::json const& json, MessageTraits& traits)
+{
+    traits = {json.at("user_id"), json.at("amqp10"), base::milliseconds(json.at("ttl_ms").get<std::int64_t>())};
+}
+// NOLINTEND(misc-use-internal-linkage)
+
 std::optional<TrimReport> read_trim_report(Site& standby, std::uint64_t epoch)
 {
     auto const text = standby.parameter(k_report_parameter);
@@ -24,6 +37,7 @@ std::optional<TrimReport> read_trim_report(Site& standby, std::uint64_t epoch)
         json.at("complete").get_to(report.is_complete);
         json.at("obstacles").get_to(report.obstacles);
         report.uncopied = json.value("uncopied", report.uncopied);
+        report.traits = json.value("traits", report.traits);
         report.unbound = json.value("unbound", report.unbound);
         auto const time = base::parse_time(json.at("time").get<std::string>());
         if (!time || report.epoch != epoch) {
@@ -54,7 +68,8 @@ void write_trim_report(Site& standby, TrimReport const& report)
                                                                              {"backlog", report.backlog},
                                                                              {"complete", report.is_complete},
                                                                              {"obstacles", pairs(report.obstacles)},
-                                                                             {"uncopied", pairs(report.uncopied)}}));
+                                                                             {"uncopied", pairs(report.uncopied)},
+                                                                             {"traits", pairs(report.traits)}}));
 }
 
 } // namespace rmqha::site

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "site/message_traits.hpp"
 #include "site/probe.hpp"
 
 namespace rmqha::site {
@@ -15,6 +16,7 @@ struct TrimReport {
     bool is_complete = true;                      ///< every queue reported its length
     std::map<QueueKey, std::string> obstacles{};  ///< why copies are kept
     std::map<QueueKey, std::uint64_t> uncopied{}; ///< unfinished messages that were seen to get no copy
+    std::map<QueueKey, MessageTraits> traits{};   ///< of the copies that it holds, where they have any
     std::set<QueueKey> unbound{}; ///< only read: where releases up to 0.6.0 kept what read_unbound() has
 };
 

@@ -246,6 +246,9 @@ void VhostTrimmer::add_to_report(Observation const& seen, TrimReport& report)
                               seen.requested >= m_ledgers.at(queue.name).uncounted_until;
         report.buffered += buffered;
         report.backlog += messages;
+        if (auto const& traits = copies->second.holder->traits(); traits != MessageTraits{}) {
+            report.traits[{m_vhost, queue.name}] = traits;
+        }
         auto const uncopied = report.uncopied.find({m_vhost, queue.name});
         report.uncovered += is_whole
                                 ? std::max(transfer::rest_of(messages, buffered + held),

@@ -14,6 +14,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "backlog",
                                                                        "binding",
                                                                        "binding-arguments",
+                                                                       "broken-links",
                                                                        "companion",
                                                                        "consumers",
                                                                        "damaged",
