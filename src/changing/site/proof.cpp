@@ -77,7 +77,11 @@ public:
         }
         judge_backlog(queue, link);
         if (!queue.uses_extra_bcc && !queue.bindings.empty()) {
-            judge_publishers(queue, routed > 0 && counter.total > 0); // an exchange counts for all its queues
+            // An exchange counts for all its queues. A restart sets the counters back, so without traffic they show
+            // nothing.
+            bool const is_idle =
+                counter.total == 0 && counter_in(m_traffic.exchanges, "").total == 0 && has_inlet(m_model, queue.name);
+            judge_publishers(queue, is_idle || (routed > 0 && counter.total > 0));
         }
     }
 
@@ -156,15 +160,15 @@ private:
         }
     }
 
-    void judge_publishers(QueueCoverage& queue, bool uses_bindings) const
+    void judge_publishers(QueueCoverage& queue, bool may_use_bindings) const
     {
         auto const& binding = queue.bindings.front();
         auto const* const application = topology::application_of(m_model, queue.name);
         auto const* const exchange = m_model.exchange(binding.source);
         if (application != nullptr && !application->for_named_exchange.empty() && exchange != nullptr &&
-            exchange->type == "direct" && (!uses_bindings || queue.bypassed > 0)) {
+            exchange->type == "direct" && (!may_use_bindings || queue.bypassed > 0)) {
             queue.gap = Gap::default_exchange;
-            queue.proof = uses_bindings ? queue.proof : Proof::none_copied;
+            queue.proof = may_use_bindings ? queue.proof : Proof::none_copied;
             queue.note = fmt::format("{} publishes through the default exchange", application->name);
             queue.remedy =
                 fmt::format(fmt::runtime(application->for_named_exchange), binding.source, binding.routing_key) +
