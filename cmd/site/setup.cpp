@@ -151,7 +151,7 @@ ExitStatus remove_pair(Context& context, site::PairNames const& names)
 {
     site::Pair pair(context, checked(context, names), "site remove");
     pair.refresh();
-    auto const removal = site::plan_removal(pair);
+    auto const removal = site::plan_removal(pair, context.accepted());
     auto const& changes = removal.changes;
     std::vector<std::string> members;
     for (auto const* const one : {&pair.active(), &pair.standby()}) {
@@ -173,7 +173,10 @@ ExitStatus remove_pair(Context& context, site::PairNames const& names)
                    context,
                    output::document({{"dry_run", context.dry_run()}, {"objects", changes.size()}, {"sites", members}}),
                    true));
-        return is_complete && !pair.failure(pair.standby()) ? ExitCode::ok : ExitCode::partial;
+        for (auto const& one : removal.left) {
+            context.console.warn(fmt::format("{}, so it stays. {}", one.text, one.remedy));
+        }
+        return is_complete && removal.left.empty() && !pair.failure(pair.standby()) ? ExitCode::ok : ExitCode::partial;
     };
     return run_change(context,
                       {.plan = [&] { return ChangePlan{.question = "delete " + what, .obstacles = removal.obstacles}; },

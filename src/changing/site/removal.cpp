@@ -5,7 +5,7 @@
 
 namespace rmqha::site {
 
-Removal plan_removal(Pair& pair)
+Removal plan_removal(Pair& pair, std::set<std::string> const& accepted)
 {
     auto const& record = pair.record();
     if (auto const& failure = pair.failure(pair.active())) {
@@ -21,8 +21,18 @@ Removal plan_removal(Pair& pair)
         }
     }
     require_no_late_messages(pair, facts.at(record.active));
-    auto const changes = plan_links({.record = {}, .queues = {}, .sites = sites, .passwords = {}});
-    return {changes, only_copy_obstacles(pair, {.sites = sites, .links = changes})};
+    Removal removal;
+    for (auto& change : plan_links({.record = {}, .queues = {}, .sites = sites, .passwords = {}})) {
+        auto const left = is_kept_queue(change.replicated_queue) && !accepted.contains(k_only_copies_key)
+                              ? only_copy_obstacles(pair, {.sites = sites, .links = {change}})
+                              : std::vector<topology::Obstacle>{};
+        removal.left.append_range(left);
+        if (left.empty()) {
+            removal.changes.push_back(std::move(change));
+        }
+    }
+    removal.obstacles = only_copy_obstacles(pair, {.sites = sites, .links = removal.changes});
+    return removal;
 }
 
 bool apply_removal(Pair& pair, std::vector<LinkChange> const& changes, HostsOf const& hosts_of)
@@ -44,7 +54,7 @@ bool apply_removal(Pair& pair, std::vector<LinkChange> const& changes, HostsOf c
         }
     }
     apply_links(pair, changes);
-    if (auto const left = plan_removal(pair).changes; !left.empty()) {
+    if (auto const left = plan_removal(pair, {}).changes; !left.empty()) {
         throw base::Error(base::ExitCode::partial, left.front().title + " is still there",
                           "Run the same command again.");
     }
