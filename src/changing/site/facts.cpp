@@ -109,7 +109,7 @@ std::vector<QueueCoverage> coverage_of(SiteFacts const& site, Record const& reco
         if (record.vhosts.contains(name)) {
             auto own = coverage_of(*vhost.model, record);
             if (vhost.traffic) {
-                apply_traffic(own, *vhost.model, *vhost.traffic, vhost.readings, record.active);
+                apply_traffic(own, *vhost.model, *vhost.traffic, vhost.readings, record);
             }
             std::ranges::move(own, std::back_inserter(queues));
         }

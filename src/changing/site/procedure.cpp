@@ -37,7 +37,9 @@ Step phase_step(Pair& pair, Phase phase, std::string text)
 {
     return {std::string(to_string(phase)), std::move(text), [&pair, phase](Outcome& /*outcome*/) {
                 auto record = pair.record();
-                record.phase = phase;
+                if (std::exchange(record.phase, phase) != phase && phase == Phase::steady) {
+                    record.settled = pair.session().clock.wall();
+                }
                 pair.write(record);
             }};
 }

@@ -196,14 +196,21 @@ private:
 } // namespace
 
 void apply_traffic(std::vector<QueueCoverage>& queues, topology::Model const& model, Traffic const& traffic,
-                   Readings const& readings, Slot slot)
+                   Readings const& readings, Record const& record)
 {
-    TrafficJudge judge(model, traffic, readings, slot);
+    // A switch sends messages through the default exchange if they came that way, and the samples show that late.
+    constexpr auto k_sampling_delay = std::chrono::seconds(25);
+    auto const since =
+        record.settled > record.decided
+            ? static_cast<std::uint64_t>(
+                  std::chrono::floor<base::milliseconds>(record.settled + k_sampling_delay).time_since_epoch().count())
+            : 0;
+    TrafficJudge judge(model, traffic, readings, record.active);
     for (auto& queue : queues) {
         if (queue.is_covered()) {
             judge.judge(queue);
         } else if (queue.gap == Gap::default_exchange && traffic.queues.contains(queue.name)) {
-            queue.bypassed = growth(traffic.queues.at(queue.name).samples);
+            queue.bypassed = growth(traffic.queues.at(queue.name).samples, since);
         }
     }
 }

@@ -13,6 +13,6 @@ inline constexpr std::uint64_t k_round_tolerance = 100;
 
 /// Corrects what the bindings promise by what the applications do. Pure.
 void apply_traffic(std::vector<QueueCoverage>& queues, topology::Model const& model, Traffic const& traffic,
-                   Readings const& readings, Slot slot);
+                   Readings const& readings, Record const& record);
 
 } // namespace rmqha::site

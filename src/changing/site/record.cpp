@@ -64,6 +64,9 @@ std::string record_json(StoredRecord const& stored)
     if (!record.extra_bcc_pattern.empty()) {
         json["extra_bcc"] = record.extra_bcc_pattern;
     }
+    if (record.settled > record.decided) {
+        json["settled"] = base::format_time(record.settled);
+    }
     if (!record.other_users.empty()) {
         json["other_users"] = record.other_users;
     }
@@ -95,6 +98,7 @@ std::optional<StoredRecord> parse_record(std::string const& text)
             return std::nullopt;
         }
         record.decided = *decided;
+        record.settled = base::parse_time(json.value("settled", "")).value_or(record.settled);
         record.phase = static_cast<Phase>(phase - k_phases.begin());
         return stored;
     } catch (nlohmann::json::exception const&) {

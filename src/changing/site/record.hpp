@@ -49,6 +49,7 @@ struct Record {
     Slot active = 0;         ///< during a switch, its target
     std::uint64_t epoch = 1; ///< counts the decisions on which site is active
     std::chrono::system_clock::time_point decided{};
+    std::chrono::system_clock::time_point settled{}; ///< when the last switch or rejoin was finished
     std::uint64_t revision = 0;
     Phase phase = Phase::steady;
     bool needs_hook = false; ///< the switch was started with a hook, which has not succeeded yet
