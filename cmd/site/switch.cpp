@@ -228,6 +228,7 @@ void add_site_switch(Command site)
     constexpr char const* k_accept_help = "override the safety check with this key; repeatable";
     auto const with_loss_keys = [](std::vector<std::string> keys) {
         keys.append_range(safety::loss_keys());
+        keys.emplace_back("unsaved-messages");
         return keys;
     };
     auto options = std::make_shared<SiteSwitchOptions>();
