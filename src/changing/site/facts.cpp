@@ -36,10 +36,20 @@ topology::Queue const* find_queue(SiteFacts const& site, std::string const& vhos
     return found == site.vhosts.end() ? nullptr : found->second.model->queue(queue);
 }
 
+void read_lengths(Site& site, VhostFacts& vhost)
+{
+    auto const& topology = vhost.model->topology();
+    vhost.readings = get_readings(site, topology.vhost);
+    if (std::ranges::contains(topology.queues, "stream", &topology::Queue::type)) {
+        add_streams(vhost.readings, get_statistics(site, topology.vhost));
+    }
+}
+
 VhostFacts inspect_vhost(Site& site, std::string const& name)
 {
-    return {.model = std::make_shared<topology::Model const>(topology::get_topology(site.api(), name)),
-            .readings = get_readings(site, name)};
+    VhostFacts vhost{std::make_shared<topology::Model const>(topology::get_topology(site.api(), name))};
+    read_lengths(site, vhost);
+    return vhost;
 }
 
 SiteFacts inspect(Site& site, Record const& record)

@@ -37,6 +37,9 @@ bool has_user(setup::Desired const& definitions, std::string const& name);
 /// Null if the site has no such queue, or the vhost was not inspected.
 topology::Queue const* find_queue(SiteFacts const& site, std::string const& vhost, std::string const& queue);
 
+/// Replaces the readings. Throws Error.
+void read_lengths(Site& site, VhostFacts& vhost);
+
 /// Needs no permission in the vhost, and so cannot tell whether it is anchored. Throws Error.
 VhostFacts inspect_vhost(Site& site, std::string const& name);
 

@@ -185,9 +185,9 @@ private:
         for (auto const& [gap, queues] : by_gap) {
             auto const& first = *queues.front();
             add({"SITE-UNCOVERED", Severity::warning, health::Object::of_queue(first.vhost, first.name),
-                 first.note + (queues.size() > 1
-                                   ? fmt::format("; likewise {}", base::counted(queues.size() - 1, "other queue"))
-                                   : ""),
+                 first.note + (first.messages ? "" : "; its length is not known") +
+                     (queues.size() > 1 ? fmt::format("; likewise {}", base::counted(queues.size() - 1, "other queue"))
+                                        : ""),
                  fmt::format("{}{}if such messages may be lost with the site, add --accept {}", first.remedy,
                              first.remedy.empty() ? "" : "; ", to_string(gap))});
         }

@@ -83,12 +83,16 @@ std::map<std::string, Statistics> get_statistics(Site& site, std::string const& 
                                                    .has_counters = !counters.empty(),
                                                    .redeliveries = management::number(counters, "redeliver"),
                                                    .published = management::number(counters, "publish"),
+                                                   .stream_length = management::text(queue, "type") == "stream"
+                                                                        ? management::number(queue, "messages")
+                                                                        : base::Told<std::uint64_t>{},
                                                    .last_due = management::number(queue, "last_delayed_at")};
     };
     bool const failed =
         management::for_each_item(
-            site.api().get("/api/queues/" + encoded +
-                           "?columns=name,reductions,last_delayed_at,message_stats.redeliver,message_stats.publish"),
+            site.api().get(
+                "/api/queues/" + encoded +
+                "?columns=name,type,messages,reductions,last_delayed_at,message_stats.redeliver,message_stats.publish"),
             add_queue) ||
         management::for_each_item(site.api().get("/api/consumers/" + encoded), [&](nlohmann::json const& consumer) {
             add_consumer(consumer, queues[management::text(management::object_in(consumer, "queue"), "name")]);
@@ -97,6 +101,15 @@ std::map<std::string, Statistics> get_statistics(Site& site, std::string const& 
         queues.clear();
     }
     return queues;
+}
+
+void add_streams(Readings& readings, std::map<std::string, Statistics> const& statistics)
+{
+    for (auto const& [name, queue] : statistics) {
+        if (queue.stream_length) {
+            readings[name] = {.ready = *queue.stream_length, .total = *queue.stream_length};
+        }
+    }
 }
 
 std::optional<base::TimePoint> Freshness::as_of(Reading const& reading, std::optional<std::uint64_t> reductions,

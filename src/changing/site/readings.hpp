@@ -40,6 +40,7 @@ struct Statistics {
     bool has_counters = false;                 ///< false until its first message, and with rates_mode = none
     base::Told<std::uint64_t> redeliveries{};  ///< not reported until a channel has delivered from it
     base::Told<std::uint64_t> published{};
+    base::Told<std::uint64_t> stream_length{};
     base::Told<std::uint64_t> last_due{}; ///< of the messages that it withholds: milliseconds since the epoch
     std::set<std::string> consumers{};    ///< their channels and tags
     bool only_channels = true; ///< no consumer uses a protocol without channels, to which the next two may not apply
@@ -49,6 +50,9 @@ struct Statistics {
 
 /// By queue; empty if the broker collects none.
 std::map<std::string, Statistics> get_statistics(Site& site, std::string const& vhost);
+
+/// get_readings() has no streams, since only the statistics have their lengths. Pure.
+void add_streams(Readings& readings, std::map<std::string, Statistics> const& statistics);
 
 /// Dates the readings of one queue. A quorum queue reports 0 until the first tick of a new leader, and its last length
 /// for as long as it is stuck. So its reading is only as new as the last tick that was seen. Pure.

@@ -257,8 +257,8 @@ private:
             return;
         }
         auto const refresh = [&](Site& site, SiteFacts& facts) {
-            for (auto& [name, vhost] : facts.vhosts) {
-                vhost.readings = get_readings(site, name);
+            for (auto& entry : facts.vhosts) {
+                read_lengths(site, entry.second);
             }
         };
         auto const before = m_status.queues;

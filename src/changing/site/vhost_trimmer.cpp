@@ -92,6 +92,7 @@ void VhostTrimmer::observe(std::string const& standby_cluster, TrimReport& repor
         base::fail(base::ExitCode::no, "{} may have lost its data: {} shows no message", active.title(),
                    queue_title(m_vhost, k_anchor));
     }
+    add_streams(seen.readings, seen.statistics);
     seen.queues = coverage_of(seen.model, m_pair.record());
     for (auto& [name, copies] : m_queues) {
         try {
