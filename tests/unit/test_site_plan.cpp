@@ -1,6 +1,7 @@
 #include "setup/topologies.hpp"
 #include "site/cautions.hpp"
 #include "site/findings.hpp"
+#include "site/lossless.hpp"
 #include "site/plan.hpp"
 #include "site/shortfall.hpp"
 #include "support/catch.hpp"
@@ -327,4 +328,65 @@ TEST_CASE("a queue behind a delayed exchange is not covered, with or without ext
     CHECK(site::coverage_of(model, record).at(0).gap == site::Gap::exchange_type);
     record.extra_bcc_pattern = "jobs";
     CHECK(site::coverage_of(model, record).at(0).gap == site::Gap::exchange_type);
+}
+
+TEST_CASE("a user who loses the last permission is still followed, until deleted", "[site]")
+{
+    auto const west = site_with("west", "users = [{name = 'left', password_hash = '', tags = ['administrator']}]");
+    auto const plan = site::plan_of({.permissions = {{"/", "left"}}},
+                                    site_with("east", "users = [{name = 'left', tags = []}]"), west);
+    CHECK(test::changes_in(plan.definitions.compared.plan) == std::vector<std::string>{R"(change user "left")"});
+    auto const record = site::parse_record(site::record_json({plan.record})).value().record;
+    auto const later = site::plan_of(record, site_with("east", ""), west);
+    CHECK(test::changes_in(later.definitions.compared.plan) == std::vector<std::string>{R"(remove user "left")"});
+    CHECK(later.record.other_users.empty());
+}
+
+TEST_CASE("a queue is only deleted unasked if it is known to be empty", "[site]")
+{
+    auto const changes_with = [](topology::Count const& messages) {
+        auto plan = site::plan_of({.vhosts = {"/"}}, site_with("east", "queues = [{name = 'new'}]"),
+                                  site_with("west", k_bound_queue));
+        for (auto& change : plan.definitions.compared.plan.changes) {
+            change.messages = messages;
+        }
+        auto definitions = plan.definitions;
+        site::leave_out(definitions, plan.standby, site::risky_definitions(plan));
+        return test::changes_in(definitions.compared.plan).size();
+    };
+    CHECK(changes_with({.number = 0, .exact = true}) == 2);
+    CHECK(changes_with({.number = 0, .exact = false}) == 1);
+    CHECK(changes_with({.number = 1, .exact = true}) == 1);
+    CHECK(changes_with({}) == 1);
+}
+
+TEST_CASE("a new vhost does not take over one that the standby uses", "[site]")
+{
+    auto const reason = [](std::string const& west) {
+        return site::why_vhost_is_held(site_with("east", ""), site_with("west", west), {}, "/");
+    };
+    CHECK(reason("").empty());
+    CHECK_FALSE(reason("queues = [{name = 'local'}]").empty());
+    CHECK_FALSE(reason("users = [{name = 'local'}]\npermissions = [{user = 'local', read = '.*'}]").empty());
+}
+
+TEST_CASE("an empty queue without copies is a finding, unless it goes with its client", "[site]")
+{
+    auto status = healthy_pair();
+    status.queues = {{.name = "q", .is_lasting = true, .gap = site::Gap::transient, .messages = 0}};
+    CHECK(site::findings_of(status, {}).at(0).code == "SITE-UNCOVERED");
+    CHECK(site::uncopied_findings(status, {}).empty());
+    status.queues.front().is_lasting = false;
+    CHECK(site::findings_of(status, {}).empty());
+}
+
+TEST_CASE("a Celery that is idle since a restart is not accused", "[site]")
+{
+    auto east = site_with("east", "queues = [{name = 'celery'}]\n"
+                                  "exchanges = [{name = 'rmqha.site.to.celery', type = 'fanout'}]\n"
+                                  "bindings = [{source = 'amq.direct', destination = 'celery'},\n"
+                                  "            {source = 'rmqha.site.to.celery', destination = 'celery'}]");
+    east.vhosts.at("/").traffic = site::Traffic{};
+    auto const queue = site::coverage_of(east, {.vhosts = {"/"}}).at(0);
+    CHECK(site::verdict_on(queue.is_covered(), queue.gap, queue.proof) == "unproved");
 }

@@ -1,16 +1,21 @@
 """Two local clusters, east and west, and rmqha as an operator runs it on them."""
 import contextlib
+import datetime
 import json
 import os
 import pty
 import subprocess
 import sys
+import time
+from pathlib import Path
 
+import pika
 import pytest
 
 from lab.cluster import Cluster, series, server_of
 from lab.namespace import own_network
-from lab.witness import Vhost
+from lab.wait import wait_until
+from lab.witness import Vhost, quoted
 from system.sites import line
 
 VHOST = USER = PASSWORD = "shop"
@@ -42,10 +47,28 @@ class Site(Cluster):
     def wipe(self):
         if not self.is_up:
             self.start()
-        for path in (f"policies/{VHOST}/rmqha.site.links", f"vhosts/{VHOST}", f"users/{USER}",
-                     "global-parameters/rmqha.site",
-                     "global-parameters/rmqha.site.trim"):
-            self.api("DELETE", path)
+        self.api("DELETE", f"policies/{VHOST}/rmqha.site.links")
+        for kind in ("vhosts", "users", "global-parameters"):
+            for one in self.api("GET", kind):
+                if one["name"].startswith((VHOST, "rmqha.site")):
+                    self.api("DELETE", f"{kind}/{quoted(one['name'])}")
+
+    def cpu_seconds(self):
+        """Of the first node."""
+        fields = Path(f"/proc/{self.nodes[0]['pid']}/stat").read_text().rpartition(")")[2].split()
+        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+    def admits(self, user, password, vhost=VHOST):
+        try:
+            self.connect(vhost, (user, password)).close()
+            return True
+        except (pika.exceptions.ProbableAuthenticationError, pika.exceptions.ProbableAccessDeniedError):
+            return False
+
+    def report(self, name):
+        """What rmqha has stored in the global parameter rmqha.site.NAME, with its time in seconds."""
+        value = (self.api("GET", "global-parameters/rmqha.site." + name) or {}).get("value", {})
+        return {**value, "time": datetime.datetime.fromisoformat(value["time"]).timestamp() if value else 0}
 
 
 class Pair:
@@ -99,16 +122,21 @@ class Pair:
 
     def setup_words(self, *words):
         """They accept what the newer version does differently."""
-        words = ["--vhosts", f"^{VHOST}$", *words]
+        words = ["--vhosts", f"^{VHOST}", *words]
         if self.line:
             words += ["--standby-uri", f"amqp://{line.FAR}:{self.west.port}"]
         for difference in self.json("plan", *words, exits=(0, 1, 3))["definitions"]["differences"]:
             words += ["--accept", difference["key"]]
         return words
 
-    def set_up(self, *words):
+    def set_up(self, *words, **options):
         """Returns the plan."""
-        return self.json("setup --yes", *self.setup_words(*words))
+        return self.json("setup --yes", *self.setup_words(*words), **options)
+
+    def await_round(self):
+        """Until `site run` has finished a round that began after now. Returns what it has not carried over."""
+        now = time.time()
+        return wait_until("a round of site run", lambda: (report := self.west.report("sync"))["time"] > now and report)["pending"]
 
     def status(self, *words):
         return self.json("status", *words, exits=(0, 1, 2, 3))
@@ -116,7 +144,7 @@ class Pair:
     def findings(self, *words):
         return {finding["code"] for finding in self.status(*words)["findings"]}
 
-    def declare_disaster(self, *words):
+    def declare_disaster(self, *words, exits=0):
         """In a terminal, because only a person may."""
         keyboard, terminal = pty.openpty()
         process = self.spawn("switch --disaster --format json", *words, stdin=terminal, stderr=terminal)
@@ -128,5 +156,6 @@ class Pair:
                 if shown.rstrip().endswith(b"[y/N]"):
                     os.write(keyboard, b"y\n")
         os.close(keyboard)
-        assert process.wait() == 0 and b"Repeated: at most" in shown.partition(b"[y/N]")[0], shown.decode()
+        assert process.wait() == exits and b"Repeated: at most" in shown.partition(b"[y/N]")[0], shown.decode()
+        self.question = " ".join(shown.decode().partition("[y/N]")[0].split())
         return json.loads(process.out)

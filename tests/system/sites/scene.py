@@ -7,7 +7,7 @@ from lab.topology import Flow
 from lab.wait import wait_until
 from lab.witness import QUORUM, take_all
 from system.sites.clients import Consumer, Publisher
-from system.sites.pair import Pair
+from system.sites.pair import VHOST, Pair
 
 COPIES = "rmqha.site.copy."
 QUEUES = {"orders": QUORUM, "mail": {}}
@@ -22,12 +22,13 @@ class Scene(Pair):
         for name, arguments in QUEUES.items():
             self.declare(name, arguments)
 
-    def declare(self, name, arguments=None):
+    def declare(self, name, arguments=None, bound=True):
         with self.east.connect_application() as connection:
             channel = connection.channel()
             channel.exchange_declare("shop", durable=True)
             channel.queue_declare(name, durable=True, arguments=arguments)
-            channel.queue_bind(name, "shop", name)
+            if bound:
+                channel.queue_bind(name, "shop", name)
 
     def publish(self, key, numbers, site=None, exchange="shop", **properties):
         with (site or self.east).connect_application() as connection:
@@ -44,6 +45,11 @@ class Scene(Pair):
 
     def numbers(self, site, queue):
         return [int(body) for _, _, body in self.take(site, queue)]
+
+    def kept(self, site, queue, vhost=VHOST):
+        """The same for an administrator, who is not fenced."""
+        with site.connect(vhost) as connection:
+            return [int(body) for _, _, body in take_all(connection.channel(), queue)]
 
     def await_copies(self, site, **counts):
         wait_until(f"copies: {counts}", lambda: all(site.lengths().get(COPIES + name) == count for name, count in counts.items()))

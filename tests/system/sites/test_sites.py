@@ -16,19 +16,6 @@ from lab.wait import wait_until
 from lab.witness import ALL_PERMISSIONS, Vhost, quoted
 from system.sites.clients import Consumer, Publisher
 from system.sites.pair import USER, VHOST
-from system.sites.scene import Scene
-
-
-@pytest.fixture(scope="module")
-def pair(program, pytestconfig):
-    with Scene.started(program, pytestconfig.option) as started:
-        yield started
-
-
-@pytest.fixture
-def scene(pair, cleanup):
-    pair.prepare(cleanup)
-    return pair
 
 
 @pytest.mark.main
@@ -202,6 +189,7 @@ class TestCoverage:
         scene.publish("orders", range(3))
         scene.publish("orders", range(4), exchange="")
         scene.await_copies(scene.west, celery=10, orders=7)
+        wait_until("the broker has counted Celery's messages", lambda: "SITE-UNCOVERED" in scene.findings())
         status = scene.status()
         assert status["at_risk"] == 0
         assert [(one["code"], one.get("queue")) for one in status["findings"]] == [
@@ -217,7 +205,7 @@ class TestCoverage:
         scene.site("switch --yes")
         scene.await_copies(scene.east, celery=10, orders=1)
         assert "extra_bcc" in options(scene.west)
-        scene.site("remove --yes")
+        scene.site("remove --yes --accept only-copies")  # those of the first queue "orders"
         assert "extra_bcc" not in options(scene.east) + options(scene.west)
         celery.connect_to(scene.west)
         celery.start()
@@ -259,7 +247,7 @@ class TestCoverage:
     def test_a_backlog_from_before_the_link_is_not_called_covered(self, scene):
         scene.publish("mail", range(7))
         wait_until("the broker has counted them", lambda: scene.east.api("GET", f"queues/{VHOST}/mail").get("message_stats"))
-        assert self.row(scene.set_up(), "mail")["coverage"] == "partly"
+        assert self.row(scene.set_up("--accept", "backlog"), "mail")["coverage"] == "partly"
         with scene.east.connect_application() as connection:
             assert connection.channel().basic_get("mail")[2] == b"0"
             scene.publish("mail", range(7, 30))
@@ -344,12 +332,13 @@ class TestStatus:
 
     def test_messages_without_a_copy_are_at_risk(self, scene):
         scene.publish("mail", range(7))
-        scene.set_up()
+        scene.set_up(exits=3)
         status = scene.status()
         assert status["at_risk"] == 7
         remedy, = [one["remedy"] for one in status["findings"] if one["code"] == "SITE-NOT-COPIED"]
         scene.rmqha(remedy.partition("rmqha ")[2])
         assert scene.status()["at_risk"] == 0
+        scene.set_up()
 
 
 class TestTrimming:
@@ -467,7 +456,9 @@ class TestSwitch:
 
     def test_what_would_stay_behind_stops_a_switch(self, scene):
         scene.declare("events", {"x-queue-type": "stream"})
-        scene.set_up()
+        scene.publish("events", range(3))
+        scene.set_up("--accept", "stream")
+        wait_until("its messages are counted", lambda: scene.status()["at_risk"] == 3)
         scene.assert_refused("--accept stream", "switch --yes")
         with scene.east.connect(VHOST):
             scene.assert_refused("cannot be fenced", "switch --yes --accept stream")
