@@ -43,9 +43,13 @@ length limit or TTL of a queue applies to its copies.
 Each message is written once more at the active site, and its confirm waits for the buffer too. A message for three queues
 crosses the line three times. While the standby is unreachable, buffers grow without a limit.
 
-*run* follows changes of a covered queue's bindings within two intervals. Until then, and without *run* until the next *setup*, the
-messages for a deleted binding still count as routed: they are not returned, and do not go to an alternate exchange. *run* keeps
-their copies in rmqha.site.unrouted._QUEUE_ at the standby, and *status* reports them.
+When a queue is deleted, the broker removes its link's bindings with it. A binding that is deleted alone keeps its twin until the next
+round of *run*, or the next *setup*. Meanwhile its messages still count as routed: they are not returned, and do not go to an alternate
+exchange. In both cases the copies may be all that is left of some messages. *run* and *setup* keep them in rmqha.site.unrouted._QUEUE_
+at the standby, and *status* reports them until you move or purge them.
+
+The links of each vhost log in as a user of their own, rmqha.site.link._HASH_, which may read only that vhost's copies. Its password is
+in the vhost's federation upstream, where the vhost's policymakers can see it.
 
 Each covered queue takes two connections at each site, and one or two more for *run*. It adds two or three quorum queues at each site.
 *plan* compares that with the limits of the vhost. Both sites need the same max_message_size, whose default fell from 128 MiB
@@ -85,13 +89,14 @@ unnoticed.
 	The messages and offsets of streams. The stream itself is declared at the standby.
 
 *transient*
-	Queues that are exclusive, auto-delete, not durable or expiring, and those of MQTT and STOMP subscribers.
+	Queues that are exclusive, auto-delete, not durable or expiring, and those of MQTT and STOMP subscribers. A durable queue that has
+	expired at the standby is declared again in a disaster, with its bindings.
 
 *name*
 	Queues whose name is longer than 130 bytes, or begins with "rmqha.". All queues of a vhost whose name has characters outside
 	Latin-1, because federation links crash there. A queue with such a name is covered: its link and buffer are named after its hash.
 
-Nor are messages that came before *setup* saw their queue, or what plugins keep outside queues: the retained messages of MQTT, and
+Nor are messages that came before *setup* or *run* saw their queue or binding, or what plugins keep outside queues: the retained messages of MQTT, and
 those in a delayed-message exchange, whose queues are therefore covered only partly, also with *--extra-bcc*. Shovels, your own federation upstreams, global parameters, rabbitmq.conf, and users without
 permissions in the covered vhosts are not copied. At most 500 queues can be covered. Queues and exchanges whose names begin with
 "rmqha." or "federation: ", or end in ".before-switch", stay at their site.
@@ -108,8 +113,11 @@ queues, bindings and policies to the standby. It stores the users' permissions f
 once a probe has passed through every link in both directions. A cluster without a name gets its current one for good. That
 restarts its own federation links, so *setup* needs *--accept links* if they may have a backlog.
 
-Run *setup* again after each change of definitions, or from cron. Before it deletes anything at the standby or revokes a
-permission there, it asks; without a terminal it then needs *--yes*. A vhost that has clients does not become a standby. To
+*setup* exits with 3 while a queue that *--vhosts* and *--queues* include holds messages without a copy, unless it is exclusive or
+auto-delete. The standby is set up all the same. Run it again once the consumers have taken those messages, or accept the gap.
+
+*run* carries later changes over. For those that need consent, and without *run* for all, run *setup* again. Before it deletes anything
+at the standby or revokes a permission there, it asks; without a terminal it then needs *--yes*. A vhost that has clients does not become a standby. To
 replace a site that is gone for good, run *setup* with an empty cluster as *--standby*.
 
 Definitions are translated for a newer standby as *setup restore* does. An older standby keeps its mirroring policies.
@@ -136,7 +144,8 @@ The applications' queues are declared on one node of the standby; *queue rebalan
 
 *--accept* _KEY_
 	@help. _lost-data_ gives up the copies after the finding SITE-DATA-LOST. _standby-in-use_ takes a cluster as the
-	standby although it holds messages, or is the only one that admits some user.
+	standby although it holds messages, or is the only one that admits some user. _only-copies_ deletes copies that may have no
+	original, such as those of a deleted vhost. _backlog_, and the keys under "What is not covered", allow messages without a copy.
 
 ## status
 
@@ -144,7 +153,8 @@ Sends a probe through each link, which no application sees, and compares the sit
 
 LAG is the time that the probe took. Without one, it is the age of the oldest message in the buffer, from the broker's
 samples of the last ten minutes. BUFFER, MESSAGES and COPIES are the lengths of the buffer, of the queue at the active site,
-and of its copy queue. AT RISK is what has no copy at the standby, whether or not its gap is accepted. Lengths are up to five seconds old, so the messages lost and
+and of its copy queue. AT RISK is what has no copy at the standby, whether or not its gap is accepted. It counts every vhost
+that *--vhosts* matches, also a new one. Lengths are up to five seconds old, so the messages lost and
 repeated are estimates. "?" means not known.
 
 *SITE-DOWN*
@@ -168,16 +178,23 @@ These are critical, except for a probe behind a backlog. The following are warni
 	A threshold is exceeded.
 
 *SITE-DRIFT*, *SITE-ORPHAN*
-	*setup* has something to change, or a buffer is left from an earlier cluster name.
+	*setup* has something to change that *run* has not carried over, or a buffer is left from an earlier cluster name.
+
+*SITE-SHARED-LOGIN*
+	The pair was set up by rmqha 0.6.0 or earlier, with one link user for all vhosts. *setup* replaces it.
 
 *SITE-UNCOVERED*, *SITE-NOT-COPIED*
-	There are messages of a kind that is not covered, or a covered queue holds messages without a copy.
+	A vhost or queue is not covered, or a covered queue holds messages without a copy. An exclusive or auto-delete queue counts only while
+	it holds messages; any other also when it is empty.
 
 *SITE-DEFAULT-EXCHANGE*
 	Messages came to a queue through the default exchange in the last five minutes, and got no copy.
 
 *SITE-UNROUTED*
-	There are messages that came just after a binding was deleted, and may have reached no queue.
+	Copies are kept of messages that were in a queue shortly before it was deleted, or came just after a binding was.
+
+*SITE-UNDELIVERED*
+	*rejoin* has found messages that the active site never had.
 
 *SITE-STRAY*
 	An application's queue at the standby holds messages.
@@ -204,13 +221,23 @@ These are critical, except for a probe behind a backlog. The following are warni
 	@help.
 
 *--accept* _KEY_
-	@help. The keys are under "What is not covered". _default-exchange_ also silences SITE-NOT-COPIED.
+	@help. The keys are under "What is not covered". _backlog_ and _default-exchange_ silence SITE-NOT-COPIED.
 
 ## run
 
-Runs until it is stopped, or until *--deadline*, and prints a line when its state changes; *--verbose* adds what it trims.
+Keeps the standby in step, and trims the copies. It runs until it is stopped, or until *--deadline*, and prints a line when its state changes; *--verbose* adds what it trims.
 Run it at the standby site, or at both: one instance acts, and the others wait. rmqha-site.service is its systemd unit. Messages
 are copied without it, but the copy queues then only grow. After a disaster, it fences the lost site once that answers.
+
+Each round reads the definitions of the active site. Users, passwords and permissions are carried over first; then new and deleted vhosts,
+queues, exchanges, bindings and policies, with their links. Changes made at the standby itself are undone within five minutes.
+
+These are left to *setup*, and reported as SITE-DRIFT:
+
+- Deleting or replacing what holds messages at the standby, and a policy for such a queue.
+- A vhost in which rmqha's login lacks permissions, or of which the standby has its own.
+- What the standby's version treats differently, and so needs *--accept*.
+- New links beyond a limit, links with *--extra-bcc*, and deleting the link of a queue that still exists.
 
 *--interval* _DURATION_
 	@help.
@@ -222,7 +249,8 @@ are copied without it, but the copy queues then only grow. After a disaster, it 
 
 Makes *--standby* the active site. A planned switch loses nothing:
 
-- It checks for drift, alarms at the standby, queues that are down, and clients that it cannot fence. Then it asks.
+- It checks for drift, alarms at the standby, queues and links that are down, clients that it cannot fence, and messages that a
+  move would alter. Then it asks.
 - It _fences_ the old site: it revokes the applications' permissions, and closes their connections.
 - It moves the messages of all queues that outlive their clients, covered or not, as *queue move* does. If the new site runs 4.3 or later, only durable
   queues are moved. Scheduled and delayed messages cannot be moved before they are due. If that is more than a minute away, the
@@ -238,13 +266,17 @@ it, or to switch back, swap *--active* and *--standby*. After an undo, the stand
 are trimmed. *--dry-run* makes the checks, and lists the steps.
 
 Messages keep their body, properties and routing key. They arrive from their own exchange where that leads to the queue alone; see
-*queue move* in *rmqha-queue*(1). TTLs and delivery counts start again, and repeats are not marked as redelivered. A user-id is
-kept only if rmqha's login has the tag impersonator. Messages published over AMQP 1.0 lose the fields that 0-9-1 lacks.
+*queue move* in *rmqha-queue*(1). TTLs and delivery counts start again, and repeats are not marked as redelivered.
+
+The switch is refused if a delay of more than an hour would start again, if messages published over AMQP 1.0 would lose the fields that
+0-9-1 lacks, or if they would lose their user-id, which takes the tag impersonator to keep. To find out, it reads up to 100,000 copies of
+each queue. Where there are none it reads the queue itself, but not in a dry run, nor near a delivery limit. If a message with such
+properties shows only after the fence, the rest of its queue stays, and the switch exits with 3 until you add *--accept*.
 
 *--disaster*
 	@help, and refuses *--yes*: with two sites, an outage looks the same as a network partition. It first shows how many messages
-	were at risk when *run* last saw the site, and the most that can be repeated. Then it moves the copies into their queues,
-	grants the permissions of the last *setup*, and runs *--hook*. Continuing needs no terminal. The standby needs
+	were at risk when *run* last saw the site, the most that can be repeated, and how old the standby's definitions are. Then it moves the
+	copies into their queues, grants the permissions as of that time, and runs *--hook*. It alters messages where it has to. Continuing needs no terminal. The standby needs
 	a majority of its nodes, and does not need *run*. Classic queues on a node that is down are deleted and declared on another.
 
 *--force*
@@ -261,7 +293,8 @@ kept only if rmqha's login has the tag impersonator. Messages published over AMQ
 	@help.
 
 *--accept* _KEY_
-	@help. _stream_, _transient_ and _name_ leave the messages of such queues behind. _links_ leaves shovels and federation upstreams
+	@help. _stream_, _transient_ and _name_ leave the messages of such queues behind. _delay-queue_, _user-id_ and _amqp-1.0_ let messages be
+	altered. _broken-links_ starts although a link is down. _links_ leaves shovels and federation upstreams
 	behind. _unfenced-clients_ starts despite clients that use LDAP, tokens or rmqha's login; the switch only finishes once they are
 	gone. _max-length_ and _max-length-bytes_ make room in a full drop-head queue by dropping what it holds, including
 	what clients have published since the switch. Without them, the switch stays unfinished until consumers make room, the limit is
@@ -274,17 +307,26 @@ kept only if rmqha's login has the tag impersonator. Messages published over AMQ
 
 A lost site comes back with its old permissions. Keep clients away from it until *run* or *rejoin* has fenced it.
 
-*rejoin* fences the site, and moves what its queues still hold to queues named _QUEUE_.before-switch. It waits for the _late_
+*rejoin* fences the site, also in vhosts that the standby never got, and empties its queues. It waits for the _late_
 messages in its buffers, and delivers them at the active site. Some of these are repeats: those that had been consumed, and up to
 1,000 per queue that a link had sent without recording it. The site is then the standby; *status* shows when it has
-caught up, and a planned switch leads back to it. What was declared there after the last *setup* is not carried over, and the next
-*setup* asks to delete it.
+caught up, and a planned switch leads back to it. What only the lost site had declared is deleted there by the next *run* or *setup*.
 
-Most messages in a before-switch queue have been delivered from their copies, but not those that were not covered. Check them
-with *queue inspect*, then move or delete them. A message with its own TTL still expires there.
+The messages from its queues end up in one of two queues. A message with its own TTL still expires there.
+
+_QUEUE_.before-switch
+	The active site has delivered a copy: one with the same routing key, body, message ID, correlation ID and timestamp. Delete them when
+	you no longer need them. After a disaster switch by rmqha 0.6.0 or earlier, all messages of covered queues go here; check those with *queue inspect*.
+
+rmqha.site.undelivered._QUEUE_
+	It has not. *rejoin* exits with 3 as long as any wait. A few may be repeats all the same: a killed classic queue can forget
+	acknowledgements, and an interrupted switch up to 1,000 deliveries.
+
+*--deliver*
+	@help. It declares their queues and vhosts where these are missing, but grants no application access.
 
 *--accept* _KEY_
-	@help: _max-length_, _max-length-bytes_ or _unreadable-messages_, as for *switch*.
+	@help: _max-length_, _max-length-bytes_, _unreadable-messages_ or _user-id_, as for *switch*.
 
 ## remove
 
@@ -292,6 +334,9 @@ Asks, and deletes the links, buffers, copies and the state of the pair. The stan
 grant permissions there. If
 the standby does not answer, only the active site is cleaned up, which stops its buffers from growing; run it again when the
 standby is back.
+
+*--accept* _KEY_
+	@help: _only-copies_. Without it, those of a deleted queue or a rebuilt site stop the removal, and unrouted and undelivered queues that hold messages stay.
 
 *--if-exists*
 	@help.
@@ -345,11 +390,12 @@ data: without it, nothing is trimmed.
 	Refused or declined, and nothing has changed. *plan*: there is something to change.
 
 *3*
-	Done in part; run the same command again. *plan*: something is not possible, or needs *--accept*. *remove*: the
-	standby does not answer, or extra_bcc could not be cleared. *switch*: also when it is finished, but the new site lacks a user.
+	Done in part; run the same command again. *plan*: something is not possible, or needs *--accept*. *setup*: messages have no
+	copy. *rejoin*: messages wait for *--deliver*. *remove*: the
+	standby does not answer, a queue stays, or extra_bcc could not be cleared. *switch*: also when it is finished, but the new site lacks a user.
 
 *69*
-	A site does not answer, or another command is changing the pair.
+	A site does not answer, or another command is changing the pair. Commands wait up to two minutes for *run*.
 
 Other exit codes, and the options common to all commands, are described in *rmqha*(1).
 

@@ -478,11 +478,17 @@ _application_
 _auto-delete_
 	A queue or exchange would be deleted with its last consumer or binding.
 
+_backlog_
+	*site*: a covered queue holds messages that have no copy.
+
 _binding_
 	A binding cannot be made in the target.
 
 _binding-arguments_
 	The types of a binding's arguments are not known, so it may match other messages.
+
+_broken-links_
+	*site switch*: a link to the standby is down.
 
 _companion_
 	Queues that work together would be separated.
@@ -507,7 +513,7 @@ _default-exchange_
 
 _delay-queue_
 	*queue retry*: send a message back to the delay queue in which it expired. *queue load*: load the dump of a
-	delay queue into a queue without a message TTL. *queue migrate*, *move*: let messages begin a delay of more than an hour again.
+	delay queue into a queue without a message TTL. *queue migrate*, *move*, *site switch*: let messages begin a delay of more than an hour again.
 
 _delayed-messages_
 	Messages that wait in a delayed exchange would be lost.
@@ -569,6 +575,9 @@ _name_
 
 _no-lock_
 	Migrate in place although a second run cannot be locked out.
+
+_only-copies_
+	*site setup*, *remove*: delete copies that may be all that is left of their messages.
 
 _plugin-queue_
 	The queue belongs to a plugin, such as the session of an MQTT client.
