@@ -202,6 +202,10 @@ void Follower::carry_rest()
         hide_vhosts(plan.standby, held);
     }
     store_expiring(m_pair.standby(), plan);
+    auto const keep = [&](SiteFacts const& now) {
+        keep_only_copies(m_pair, unbound, {now, std::chrono::seconds(5), m_hooks.release});
+    };
+    keep(plan.active);
     auto changes = plan_links(plan.link_question());
     auto const waiting = std::ranges::stable_partition(changes, [&](LinkChange const& one) {
         return !one.deletes_link() || !unbound.contains({one.vhost, one.queue});
@@ -211,8 +215,7 @@ void Follower::carry_rest()
     m_pending.append_range(drop_risky_links(changes, plan, unbound));
     make_links(plan, changes);
     if (!unbound.empty()) {
-        keep_only_copies(m_pair, unbound,
-                         {inspect(m_pair.active(), plan.record), std::chrono::seconds(5), m_hooks.release});
+        keep(inspect(m_pair.active(), plan.record));
         m_pending.append_range(drop_risky_links(deletions, plan, unbound));
         make_links(plan, deletions);
         for (auto const& [vhost, queue] : unbound | std::views::keys) {

@@ -13,6 +13,7 @@
 #include "site/lock.hpp"
 #include "site/probe.hpp"
 #include "site/sync_report.hpp"
+#include "topology/message_count.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -37,8 +38,7 @@ void count_unlinked(Plan& plan)
 {
     for (auto& queue : plan.queues) {
         auto const& vhost = plan.active.vhosts.at(queue.vhost);
-        if (queue.is_covered() && (plan.replaces_standby ||
-                                   vhost.model->exchange(link_exchange(plan.record.active, queue.name)) == nullptr)) {
+        if (queue.is_covered() && (plan.replaces_standby || !has_inlet(*vhost.model, queue.name))) {
             queue.unlinked = total_of(vhost.readings, queue.name).value_or(0);
             queue.proof = queue.unlinked > 0 ? std::max(queue.proof, Proof::some_copied) : queue.proof;
         }
@@ -260,8 +260,14 @@ void keep_unbound_copies(Pair& pair, Plan& plan)
         close_trimmers(pair.standby());
         return std::uint64_t{0};
     };
-    plan.kept.insert_range(plan.unbound | std::views::keys);
+    auto const marked = plan.unbound;
     keep_only_copies(pair, plan.unbound, {plan.active, std::chrono::seconds(40), release});
+    plan.kept.insert_range(marked | std::views::keys |
+                           std::views::filter([&](auto const& key) { return !plan.unbound.contains(key); }));
+}
+
+void require_kept(Pair& pair, Plan const& plan)
+{
     if (!plan.unbound.empty()) {
         auto const& [vhost, queue] = plan.unbound.begin()->first;
         throw Error(ExitCode::partial,
@@ -416,6 +422,10 @@ void apply_setup(Pair& pair, Plan plan, HostsOf const& hosts_of)
         write_unbound(pair.standby(), plan.record.epoch, {});
     }
     store_expiring(pair.standby(), plan);
+    if (!plan.unbound.empty()) {
+        plan.unbound = mark_unbound(pair, plan.unbound);
+        keep_unbound_copies(pair, plan);
+    }
     restart_renamed_links(pair, plan);
     if (involves_extra_bcc(pair, plan.record)) {
         if (auto record = pair.record(); !plan.record.extra_bcc_pattern.empty() && plan.changes_record) { // likewise
@@ -433,7 +443,11 @@ void apply_setup(Pair& pair, Plan plan, HostsOf const& hosts_of)
     }
     if (!plan.unbound.empty()) {
         keep_unbound_copies(pair, plan);
+        require_kept(pair, plan);
         complete_links(pair, plan, inspected);
+    }
+    if (!plan.kept.empty()) {
+        pause(pair.session(), topology::k_tick_time); // until the copy queues report that they are shorter
     }
     if (plan.changes_record) {
         plan.record.revision = pair.record().revision;

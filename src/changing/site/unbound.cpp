@@ -80,7 +80,6 @@ void keep_copies(Pair& pair, QueueKey const& key, DeletedRoutes const& routes, K
 {
     auto const& [vhost, queue] = key;
     bool const is_whole = routes.contains(k_whole_queue);
-    bool const is_linked = has_inlet(*options.active.vhosts.at(vhost).model, queue);
     auto routed = options.release(key);
     std::uint64_t kept = 0;
     for (auto const& source : {copy_queue(queue), expired_queue(queue)}) {
@@ -92,7 +91,7 @@ void keep_copies(Pair& pair, QueueKey const& key, DeletedRoutes const& routes, K
             kept += fill_unrouted(pair.standby(), vhost,
                                   {.from = source,
                                    .to = unrouted_queue(queue),
-                                   .copy = is_linked,
+                                   .copy = !is_whole,
                                    .compared = true,
                                    .selection = is_whole ? transfer::Selection() : transfer::Selection::by(is_in_doubt),
                                    .keys = transfer::Keys::kept,

@@ -37,8 +37,9 @@ struct KeepOptions {
     std::function<std::uint64_t(QueueKey const&)> release;
 };
 
-/// Fills the unrouted queues, and removes the marks. Those of links that do not drain stay. Needs lock_changes().
-/// Throws Error.
+/// Fills the unrouted queues, and removes the marks. Those of links that do not drain, or still have stale taps, stay.
+/// The copies of a deleted queue are moved, or they would pass for those of a new one of that name. Needs
+/// lock_changes(). Throws Error.
 void keep_only_copies(Pair& pair, Unbound& unbound, KeepOptions const& options);
 
 struct Deletions {

@@ -206,6 +206,17 @@ class TestCoverage:
         scene.publish("mail", [1], scene.west)
         assert scene.numbers(scene.west, "mail") == [1]
 
+    def test_the_copies_of_a_deleted_queue_do_not_pass_for_those_of_its_successor(self, scene):
+        scene.set_up()
+        scene.publish("mail", range(5))
+        scene.await_copies(scene.west, mail=5)
+        scene.east.api("DELETE", f"queues/{VHOST}/mail")
+        scene.declare("mail")
+        scene.publish("mail", [5, 6])
+        scene.set_up(exits=3)
+        assert scene.status()["at_risk"] == 2
+        assert scene.kept(scene.west, "rmqha.site.unrouted.mail") == list(range(5))
+
     def test_a_setup_is_not_done_while_a_backlog_has_no_copy(self, scene):
         scene.declare("direct", bound=False)
         scene.publish("direct", [1], exchange="")

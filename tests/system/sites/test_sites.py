@@ -200,7 +200,7 @@ class TestCoverage:
         assert self.row(scene.status(), "orders")["coverage"] == "no"
         scene.set_up()
         scene.publish("orders", [1], exchange="")
-        scene.await_copies(scene.west, orders=8)
+        scene.await_copies(scene.west, orders=1)
         celery.stop("producer")
         scene.site("switch --yes")
         scene.await_copies(scene.east, celery=10, orders=1)
