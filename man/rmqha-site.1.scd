@@ -200,7 +200,7 @@ These are critical, except for a probe behind a backlog. The following are warni
 	An application's queue at the standby holds messages.
 
 *SITE-NOT-TRIMMED*
-	*run* is not running, or has not completed a round for five minutes.
+	*run* is not running, cannot observe a vhost, or has not completed a round for five minutes.
 
 *SITE-NOT-CHECKED* is UNKNOWN, and names what could not be seen.
 

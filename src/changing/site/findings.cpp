@@ -112,7 +112,8 @@ private:
             add({"SITE-DATA-LOST", Severity::critical, vhost_object(vhost),
                  fmt::format("queue \"{}\" at the active site shows no message, so its other messages may be lost too",
                              k_anchor),
-                 "if they are: " + command("switch --disaster --force")});
+                 "if they are: " + command("switch --disaster --force") +
+                     "; to give up the copies: " + command("setup --accept lost-data")});
         }
         if (m_status.drift && !m_status.drift->empty()) {
             add({"SITE-DRIFT", Severity::warning, "definitions",
@@ -158,6 +159,9 @@ private:
         } else if (has_both() && report && m_status.time - report->time > k_stale_after) {
             add({"SITE-NOT-TRIMMED", Severity::warning, object_of(m_status.standby),
                  "the last complete round was at " + base::format_time(report->time),
+                 "read the log of rmqha site run on " + report->process});
+        } else if (has_both() && report && !report->failure.empty() && m_status.emptied_vhosts.empty()) {
+            add({"SITE-NOT-TRIMMED", Severity::warning, object_of(m_status.standby), report->failure,
                  "read the log of rmqha site run on " + report->process});
         }
     }

@@ -37,6 +37,7 @@ std::optional<TrimReport> read_trim_report(Site& standby, std::uint64_t epoch)
         json.at("complete").get_to(report.is_complete);
         json.at("obstacles").get_to(report.obstacles);
         report.uncopied = json.value("uncopied", report.uncopied);
+        report.failure = json.value("failure", "");
         report.traits = json.value("traits", report.traits);
         report.unbound = json.value("unbound", report.unbound);
         auto const time = base::parse_time(json.at("time").get<std::string>());
@@ -67,6 +68,7 @@ void write_trim_report(Site& standby, TrimReport const& report)
                                                                              {"uncovered", report.uncovered},
                                                                              {"backlog", report.backlog},
                                                                              {"complete", report.is_complete},
+                                                                             {"failure", report.failure},
                                                                              {"obstacles", pairs(report.obstacles)},
                                                                              {"uncopied", pairs(report.uncopied)},
                                                                              {"traits", pairs(report.traits)}}));

@@ -14,6 +14,7 @@ struct TrimReport {
     std::uint64_t uncovered = 0;                  ///< messages that may have no copy for another reason
     std::uint64_t backlog = 0;                    ///< messages in the covered queues
     bool is_complete = true;                      ///< every queue reported its length
+    std::string failure{};                        ///< of a vhost, whose figures are then older
     std::map<QueueKey, std::string> obstacles{};  ///< why copies are kept
     std::map<QueueKey, std::uint64_t> uncopied{}; ///< unfinished messages that were seen to get no copy
     std::map<QueueKey, MessageTraits> traits{};   ///< of the copies that it holds, where they have any

@@ -155,7 +155,7 @@ private:
             .process = base::this_process(), .epoch = m_record.epoch, .time = m_pair.session().clock.wall()};
         auto const cluster =
             standby.api().get(management::path::k_overview, management::read_overview, standby.title()).cluster_name;
-        bool observed_all = true;
+
         auto vhosts = m_pair.record().vhosts;
         if (auto const& existing = m_follower->vhosts()) {
             std::erase_if(vhosts, [&](auto const& name) { return !existing->contains(name); });
@@ -166,12 +166,14 @@ private:
             auto& vhost = trimmer_of(name);
             try {
                 vhost.subscribe(unbound);
-                vhost.observe(cluster, report);
+                vhost.observe(cluster);
             } catch (base::Error const& error) {
                 vhost.interrupt();
-                observed_all = false;
+                report.is_complete = false;
                 event = {"keeping", fmt::format("keeping the copies of vhost \"{}\": {}", name, error.what())};
+                report.failure = event.text;
             }
+            vhost.add_to(report);
             receive_until({});
         }
         count_new_vhosts(report);
@@ -194,9 +196,7 @@ private:
                     fmt::format("vhost \"{}\": trimmed {}", name, base::counted(trimmed, "message")));
             }
         }
-        if (observed_all) {
-            write_trim_report(standby, report);
-        }
+        write_trim_report(standby, report);
         return event;
     }
 

@@ -31,6 +31,8 @@ VhostTrimmer::VhostTrimmer(Pair& pair, std::string vhost, std::optional<base::mi
                            TrimReport earlier)
     : m_pair(pair), m_vhost(std::move(vhost)), m_max_hold(max_hold), m_earlier(std::move(earlier))
 {
+    std::ranges::copy_if(m_earlier.uncopied, std::inserter(m_report.uncopied, m_report.uncopied.end()),
+                         [&](auto const& one) { return one.first.first == m_vhost; });
 }
 
 std::unique_ptr<Holder> VhostTrimmer::hold(std::string const& queue)
@@ -83,17 +85,21 @@ void VhostTrimmer::note_new_tap(std::string const& queue, std::uint64_t backlog)
     }
 }
 
-void VhostTrimmer::observe(std::string const& standby_cluster, TrimReport& report)
+void VhostTrimmer::observe(std::string const& standby_cluster)
 {
     auto& active = m_pair.active();
     Observation seen{m_pair.session().clock.now(), standby_cluster, get_statistics(active, m_vhost),
                      get_readings(active, m_vhost), topology::Model(topology::get_topology(active.api(), m_vhost))};
+    add_streams(seen.readings, seen.statistics);
+    seen.queues = coverage_of(seen.model, m_pair.record());
     if (auto const anchor = active.queue_state(m_vhost, k_anchor); !anchor || anchor->messages == 0) {
+        m_report = {};
+        for (auto const& queue : seen.queues) {
+            m_report.uncovered += total_of(seen.readings, queue.name).value_or(0);
+        }
         base::fail(base::ExitCode::no, "{} may have lost its data: {} shows no message", active.title(),
                    queue_title(m_vhost, k_anchor));
     }
-    add_streams(seen.readings, seen.statistics);
-    seen.queues = coverage_of(seen.model, m_pair.record());
     for (auto& [name, copies] : m_queues) {
         try {
             observe_queue(seen, name, copies);
@@ -105,7 +111,18 @@ void VhostTrimmer::observe(std::string const& standby_cluster, TrimReport& repor
     std::erase_if(m_ledgers, [&](auto const& one) {
         return !m_queues.contains(one.first) && seen.model.queue(one.first) == nullptr;
     });
-    add_to_report(seen, report);
+    m_report = report_of(seen);
+}
+
+void VhostTrimmer::add_to(TrimReport& report) const
+{
+    report.buffered += m_report.buffered;
+    report.uncovered += m_report.uncovered;
+    report.backlog += m_report.backlog;
+    report.is_complete = report.is_complete && m_report.is_complete;
+    report.obstacles.insert_range(m_report.obstacles);
+    report.uncopied.insert_range(m_report.uncopied);
+    report.traits.insert_range(m_report.traits);
 }
 
 void VhostTrimmer::observe_queue(Observation& seen, std::string const& name, Copies& copies)
@@ -216,8 +233,9 @@ std::optional<Sample> VhostTrimmer::sample_of(Observation& seen, std::string con
     return sample;
 }
 
-void VhostTrimmer::add_to_report(Observation const& seen, TrimReport& report)
+TrimReport VhostTrimmer::report_of(Observation const& seen)
 {
+    TrimReport report;
     auto const slot = m_pair.record().active;
     auto const length = [&](std::string const& queue) {
         auto const total = total_of(seen.readings, queue);
@@ -259,6 +277,7 @@ void VhostTrimmer::add_to_report(Observation const& seen, TrimReport& report)
             report.obstacles[{m_vhost, queue.name}] = obstacle;
         }
     }
+    return report;
 }
 
 void VhostTrimmer::interrupt()

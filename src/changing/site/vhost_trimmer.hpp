@@ -20,7 +20,10 @@ public:
     void subscribe(Unbound const& unbound);
     /// Takes a sample of each queue at the active site. `standby_cluster` is in the names of the buffers. Throws Error,
     /// also if the site has lost its data.
-    void observe(std::string const& standby_cluster, TrimReport& report);
+    void observe(std::string const& standby_cluster);
+
+    /// Adds what it has last observed.
+    void add_to(TrimReport& report) const;
     /// After a round in which the active site was not observed.
     void interrupt();
     /// Gives the copies of a queue back until the next subscribe(). Returns Holder::routed().
@@ -62,7 +65,7 @@ private:
     void observe_queue(Observation& seen, std::string const& name, Copies& copies);
     std::optional<Sample> sample_of(Observation& seen, std::string const& name, Copies& copies) const;
     void compare_traffic(Observation& seen, std::string const& name, Holder const& holder);
-    void add_to_report(Observation const& seen, TrimReport& report);
+    TrimReport report_of(Observation const& seen);
     std::unique_ptr<Holder> hold(std::string const& queue);
 
     Pair& m_pair;
@@ -71,6 +74,7 @@ private:
     std::map<std::string, Copies> m_queues; ///< by the application's queue
     std::map<std::string, Ledger> m_ledgers;
     TrimReport m_earlier;
+    TrimReport m_report; ///< of this vhost
     Readings m_standby;
 };
 

@@ -217,6 +217,20 @@ class TestCoverage:
         assert scene.status()["at_risk"] == 2
         assert scene.kept(scene.west, "rmqha.site.unrouted.mail") == list(range(5))
 
+    def test_a_vhost_that_has_lost_its_data_does_not_hide_the_others(self, scene):
+        add_vhost(scene)
+        scene.set_up()
+        publish_jobs(scene, 3)
+        assert scene.findings() == {"SITE-NOT-TRIMMED"}
+        scene.east.api("DELETE", f"vhosts/{SECOND}")
+        add_vhost(scene)
+        scene.declare("direct", bound=False)
+        scene.publish("direct", range(8), exchange="")
+        scene.spawn("run --interval 1s")
+        wait_until("they are counted", lambda: scene.west.report("trim").get("uncovered") == 8)
+        scene.rmqha(finding(scene, "SITE-DATA-LOST")["remedy"].rpartition("rmqha ")[2], "--yes", "--accept", "default-exchange")
+        assert "SITE-DATA-LOST" not in scene.findings()
+
     def test_a_setup_is_not_done_while_a_backlog_has_no_copy(self, scene):
         scene.declare("direct", bound=False)
         scene.publish("direct", [1], exchange="")
