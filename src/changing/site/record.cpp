@@ -67,6 +67,9 @@ std::string record_json(StoredRecord const& stored)
     if (record.settled > record.decided) {
         json["settled"] = base::format_time(record.settled);
     }
+    if (record.is_open) {
+        json["open"] = true;
+    }
     if (!record.other_users.empty()) {
         json["other_users"] = record.other_users;
     }
@@ -97,6 +100,7 @@ std::optional<StoredRecord> parse_record(std::string const& text)
             !decided || phase == k_phases.end()) {
             return std::nullopt;
         }
+        record.is_open = json.value("open", false);
         record.decided = *decided;
         record.settled = base::parse_time(json.value("settled", "")).value_or(record.settled);
         record.phase = static_cast<Phase>(phase - k_phases.begin());

@@ -53,6 +53,7 @@ struct Record {
     std::uint64_t revision = 0;
     Phase phase = Phase::steady;
     bool needs_hook = false; ///< the switch was started with a hook, which has not succeeded yet
+    bool is_open = false;    ///< a switch has granted the permissions, and the active site may have changed them since
     std::string vhost_pattern{};
     std::string queue_pattern{};
     std::string extra_bcc_pattern{}; ///< empty: no queue

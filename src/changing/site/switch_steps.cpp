@@ -37,7 +37,8 @@ Step decision_step(Handover const& handover, Phase phase)
                 auto& pair = handover.pair;
                 auto record = pair.record();
                 auto& active = pair.active();
-                if (record.phase == Phase::steady && (phase == Phase::switching || &active == &handover.to)) {
+                if ((std::exchange(record.is_open, false) || record.phase == Phase::steady) &&
+                    (phase == Phase::switching || &active == &handover.to)) {
                     set_permissions(record, permissions_in(setup::get_setup(active.api()).setup,
                                                            fence_scope(record, record.active, active.user())));
                 }
@@ -62,7 +63,10 @@ void add_fence_hook(Handover const& handover, std::vector<Step>& steps)
 void add_opening(Handover const& handover, std::vector<Step>& steps)
 {
     steps.push_back({"unfence", "admit the clients at " + handover.to.title(), [handover](Outcome& outcome) {
-                         auto const& record = handover.pair.record();
+                         auto record = handover.pair.record();
+                         if (std::exchange(record.is_open, true)) {
+                             return;
+                         }
                          for (auto const& user :
                               unfence(handover.to, fence_scope(record, record.active, handover.to.user()), record)) {
                              outcome.missing_users.push_back(user);
@@ -70,6 +74,7 @@ void add_opening(Handover const& handover, std::vector<Step>& steps)
                                  fmt::format("user \"{}\" does not exist at {}, so its clients cannot connect", user,
                                              handover.to.title()));
                          }
+                         handover.pair.write(record);
                      }});
     if (!handover.options.hook.empty()) {
         steps.push_back({"hook", "run --hook", [handover](Outcome& /*outcome*/) {

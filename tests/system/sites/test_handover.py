@@ -78,6 +78,13 @@ class TestGate:
         wait_until("status names the cause", lambda: "raise max_message_size" in str(scene.status("--probe-timeout", "1s")))
         assert_refused_in_time(scene, "broken-links")
 
+    def test_continuing_does_not_grant_again_what_was_revoked_meanwhile(self, scene):
+        scene.set_up()
+        scene.site("switch --yes --hook false", exits=3)
+        scene.west.api("DELETE", f"permissions/{VHOST}/{USER}")
+        scene.site("switch --yes --hook true")
+        scene.assert_fenced(scene.west)
+
     def test_its_own_moves_raise_no_finding(self, scene):
         scene.declare("both")
         scene.east.api("POST", f"bindings/{VHOST}/e/shop/q/both", {"routing_key": "mail"})
