@@ -312,6 +312,9 @@ messages in its buffers, and delivers them at the active site. Some of these are
 1,000 per queue that a link had sent without recording it. The site is then the standby; *status* shows when it has
 caught up, and a planned switch leads back to it. What only the lost site had declared is deleted there by the next *run* or *setup*.
 
+If the lost site had other users, passwords or permissions than the disaster switch has put in force, *rejoin* names them, and exits with 3.
+Repeat those changes at the active site, whose definitions now count.
+
 The messages from its queues end up in one of two queues. A message with its own TTL still expires there.
 
 _QUEUE_.before-switch
@@ -391,7 +394,8 @@ data: without it, nothing is trimmed.
 
 *3*
 	Done in part; run the same command again. *plan*: something is not possible, or needs *--accept*. *setup*: messages have no
-	copy. *rejoin*: messages wait for *--deliver*. *remove*: the
+	copy. *rejoin*: messages wait for *--deliver*, or a warning names
+	access that you have to change. *remove*: the
 	standby does not answer, a queue stays, or extra_bcc could not be cleared. *switch*: also when it is finished, but the new site lacks a user.
 
 *69*

@@ -32,6 +32,7 @@ inline constexpr char const* k_report_parameter = "rmqha.site.trim";
 inline constexpr char const* k_sync_parameter = "rmqha.site.sync";
 inline constexpr char const* k_unbound_parameter = "rmqha.site.unbound";
 inline constexpr char const* k_expiring_parameter = "rmqha.site.expiring";
+inline constexpr char const* k_lost_access_parameter = "rmqha.site.lost-access";
 inline constexpr char const* k_stranded_parameter = "rmqha.site.stranded";
 inline constexpr char const* k_link_policy = "rmqha.site.links";
 inline constexpr char const* k_queue_policy = "rmqha.site.queues";

@@ -5,6 +5,7 @@
 #include "policy/pattern.hpp"
 #include "procedure/journal.hpp"
 #include "site/lock.hpp"
+#include "site/lost_access.hpp"
 
 namespace rmqha::site {
 
@@ -61,6 +62,13 @@ FenceScope fence_scope_of(Pair& pair, Site& site)
 
 void fence_site(Pair& pair, Site& site)
 {
+    if (is_after_disaster(pair.record().phase)) {
+        try {
+            note_lost_access(pair);
+        } catch (base::Error const& error) { // the fence matters more
+            pair.session().console.warn(fmt::format("cannot compare the users of the sites: {}", error.what()));
+        }
+    }
     auto const scope = fence_scope_of(pair, site);
     for (auto const& one : open_permissions(site, scope)) {
         if (!pair.record().vhosts.contains(one.vhost)) { // nothing else keeps them

@@ -3,6 +3,7 @@
 #include "base/broker_tool.hpp"
 #include "output/console.hpp"
 #include "setup/pruning.hpp"
+#include "site/lost_access.hpp"
 #include "site/plan.hpp"
 #include "site/receipts.hpp"
 #include "site/switch_steps.hpp"
@@ -73,25 +74,12 @@ void require_access(Site& lost, SiteFacts const& facts, Record const& record)
     }
 }
 
-/// The disaster has admitted them again, and the next comparison would bring them back to the lost site too.
-void name_deleted_users(Pair& pair, SiteFacts const& lost)
-{
-    auto const active = setup::get_setup(pair.active().api()).setup;
-    for (auto const& user : copied_users(pair.record())) {
-        if (!has_user(lost.state.setup, user) && has_user(active, user)) {
-            pair.session().console.warn_incomplete(
-                fmt::format(R"(user "{}" was deleted at {} before it was lost, but {} still has it; delete it there)",
-                            user, pair.standby().title(), pair.active().title()));
-        }
-    }
-}
-
 /// Without receipts, any message of a queue with a link may have been delivered.
 void empty_queues(Pair& pair, std::set<std::string> const& accepted, Outcome& outcome)
 {
     auto& lost = pair.standby();
     auto const facts = inspect_all(lost, pair.record());
-    name_deleted_users(pair, facts);
+
     auto record = pair.record();
     std::set<std::string> without_receipts;
     for (auto const& vhost : accessible_vhosts(pair.active(), record.vhosts)) {
@@ -243,6 +231,15 @@ Procedure plan_rejoin(Pair& pair, RejoinOptions const& options)
                   fmt::format("move those that {} has delivered to queues named QUEUE{}", active.title(),
                               k_set_aside_suffix),
                   [&pair, accepted](Outcome& outcome) { set_delivered_aside(pair, accepted, outcome); }}};
+    }
+    if (phase == Phase::promoted) {
+        steps.push_back({"compare-access", "compare the users and permissions that it had", [&](Outcome& /*outcome*/) {
+                             for (auto const& one : read_lost_access(pair)) {
+                                 pair.session().console.warn_incomplete(
+                                     fmt::format("{} {}; if that still holds, do the same at {}", lost.title(), one,
+                                                 active.title()));
+                             }
+                         }});
     }
     if (phase == Phase::promoted || pair.has_stale_record()) {
         steps.push_back(phase_step(pair, Phase::steady, fmt::format("record that {} is the standby", lost.title())));

@@ -60,8 +60,8 @@ bool apply_removal(Pair& pair, std::vector<LinkChange> const& changes, HostsOf c
     }
     for (auto* const site : {&pair.standby(), &pair.active()}) {
         if (pair.is_member(*site)) {
-            for (auto const* const name :
-                 {k_report_parameter, k_sync_parameter, k_unbound_parameter, k_expiring_parameter, k_site_name}) {
+            for (auto const* const name : {k_report_parameter, k_sync_parameter, k_unbound_parameter,
+                                           k_expiring_parameter, k_lost_access_parameter, k_site_name}) {
                 site->clear_parameter(name);
             }
         }

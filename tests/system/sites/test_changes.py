@@ -1,4 +1,5 @@
 """The active site goes on changing after the setup."""
+import re
 import urllib.parse
 
 import pika
@@ -73,12 +74,15 @@ class TestAccess:
         assert not {f"{USER}-deleted", f"{USER}-left"} & west.users().keys()
         assert not west.users()[f"{USER}-demoted"]["tags"]
 
-    def test_a_rejoin_names_a_user_that_the_disaster_brought_back(self, scene):
-        scene.east.add_user(f"{USER}-deleted", "old", VHOST)
+    def test_a_rejoin_names_the_access_that_the_disaster_brought_back(self, scene):
+        for name in ("deleted", "renewed", "revoked", "same"):
+            scene.east.add_user(f"{USER}-{name}", "old", VHOST)
         scene.set_up()
         scene.east.api("DELETE", f"users/{USER}-deleted")
+        scene.east.api("PUT", f"users/{USER}-renewed", {"password": "new", "tags": ""})
+        scene.east.api("DELETE", f"permissions/{VHOST}/{USER}-revoked")
         scene.declare_disaster("--force")
-        assert f'"{USER}-deleted" was deleted' in scene.site("rejoin --yes", exits=3).flat
+        assert re.findall(f'"{USER}-(\\w+)"', scene.site("rejoin --yes", exits=3)) == ["deleted", "renewed", "revoked"]
 
 
 class TestDefinitions:
