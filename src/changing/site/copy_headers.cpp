@@ -42,6 +42,11 @@ void remove_newest_entry(amqp::Table& headers, std::string_view header)
 
 } // namespace
 
+bool came_by_link(amqp::Properties const& properties)
+{
+    return our_entry(properties.headers, "x-received-from", "exchange") != nullptr;
+}
+
 bool is_first_copy(amqp::Properties const& properties)
 {
     auto const* const hop = our_entry(properties.headers, "x-received-from", "exchange");

@@ -4,6 +4,8 @@
 
 namespace rmqha::site {
 
+/// Pure.
+bool came_by_link(amqp::Properties const& properties);
 /// Whether one of our links has brought the message, and at its first attempt. Pure.
 bool is_first_copy(amqp::Properties const& properties);
 

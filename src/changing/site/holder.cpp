@@ -60,6 +60,7 @@ void Holder::on_delivery(amqp::Delivery&& delivery)
         m_last_of_other_priority = m_last;
     }
     m_distinct += !delivery.redelivered && is_first_copy(properties) ? 1U : 0U;
+    m_added += !delivery.redelivered && !came_by_link(properties) ? 1U : 0U;
     m_traits.add(properties);
     m_last = delivery.delivery_tag;
     if (auto const now = m_clock.now(); m_marks.empty() || m_marks.back().time < now) {

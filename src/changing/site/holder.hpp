@@ -6,6 +6,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <utility>
 
 namespace rmqha::site {
 
@@ -34,6 +35,9 @@ public:
     /// Copies so far that came over the link, and are known to be no duplicates.
     std::uint64_t distinct() const { return m_distinct; }
     bool has_mixed_priorities() const { return m_last_of_other_priority > m_trimmed; }
+    /// How many copies the operator has added since the last call.
+    std::uint64_t take_added() { return std::exchange(m_added, 0); }
+
     /// Of the copies since it last held none.
     MessageTraits const& traits() const { return m_traits; }
 
@@ -72,6 +76,7 @@ private:
     bool m_cancelled = false;
     std::deque<Mark> m_marks;
     std::uint64_t m_last = 0; ///< delivery tags
+    std::uint64_t m_added = 0;
     std::uint64_t m_routed = 0;
     std::uint64_t m_finished = 0;
     std::uint64_t m_trimmed = 0;

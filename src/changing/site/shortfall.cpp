@@ -43,6 +43,15 @@ void Shortfall::note(base::TimePoint time, std::uint64_t messages)
     m_found.emplace_back(time, messages);
 }
 
+void Shortfall::note_copied(std::uint64_t messages)
+{
+    for (auto& entry : m_found) {
+        auto const copied = std::min(entry.second, messages);
+        entry.second -= copied;
+        messages -= copied;
+    }
+}
+
 std::uint64_t Shortfall::unfinished(base::TimePoint finished_before)
 {
     std::erase_if(m_found, [&](auto const& entry) { return entry.first < finished_before; });

@@ -24,6 +24,9 @@ public:
     void interrupt();
     /// Adds messages that were counted elsewhere.
     void note(base::TimePoint time, std::uint64_t messages);
+    /// So many have got a copy after all, the oldest first.
+    void note_copied(std::uint64_t messages);
+
     /// Forgets those that the queue has finished with, and returns the rest.
     std::uint64_t unfinished(base::TimePoint finished_before);
 

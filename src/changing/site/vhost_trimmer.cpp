@@ -131,6 +131,9 @@ void VhostTrimmer::observe_queue(Observation& seen, std::string const& name, Cop
     if (!copies.has_stale_taps) {
         copies.holder->note_routed();
     }
+    auto const added = copies.holder->take_added();
+    m_ledgers.at(name).by_counters.note_copied(added);
+    m_ledgers.at(name).by_lengths.note_copied(added);
     compare_traffic(seen, name, *copies.holder);
 
     auto const buffer = buffer_queue(m_pair.record().active, name, seen.standby_cluster);

@@ -235,6 +235,15 @@ class TestCoverage:
         scene.rmqha(finding(scene, "SITE-DATA-LOST")["remedy"].rpartition("rmqha ")[2], "--yes", "--accept", "default-exchange")
         assert "SITE-DATA-LOST" not in scene.findings()
 
+    def test_the_remedy_ends_the_finding_for_messages_from_before_a_link(self, scene):
+        scene.set_up()
+        scene.declare("new")
+        scene.publish("new", range(3))
+        scene.spawn("run --interval 1s")
+        wait_until("it has counted them", lambda: scene.west.report("trim").get("uncopied"))
+        scene.rmqha(finding(scene, "SITE-NOT-COPIED")["remedy"].partition("rmqha ")[2])
+        wait_until("it has seen the copies", lambda: not scene.west.report("trim")["uncopied"])
+
     def test_a_setup_is_not_done_while_a_backlog_has_no_copy(self, scene):
         scene.declare("direct", bound=False)
         scene.publish("direct", [1], exchange="")
