@@ -118,17 +118,16 @@ std::vector<QueueCoverage> coverage_of(SiteFacts const& site, Record const& reco
     for (auto const& [name, vhost] : site.vhosts) {
         if (record.vhosts.contains(name)) {
             auto own = coverage_of(*vhost.model, record);
+            for (auto& queue : own) {
+                queue.is_draining = !queue.is_covered() && queue.gap == Gap::default_exchange &&
+                                    vhost.model->exchange(inlet_exchange(queue.name)) != nullptr &&
+                                    total_of(vhost.readings, queue.name) != 0U;
+            }
             if (vhost.traffic) {
                 apply_traffic(own, *vhost.model, *vhost.traffic, vhost.readings, record);
             }
             std::ranges::move(own, std::back_inserter(queues));
         }
-    }
-    for (auto& queue : queues) {
-        auto const& vhost = site.vhosts.at(queue.vhost);
-        queue.is_draining = !queue.is_covered() && queue.gap == Gap::default_exchange &&
-                            vhost.model->exchange(inlet_exchange(queue.name)) != nullptr &&
-                            total_of(vhost.readings, queue.name) != 0U;
     }
     return queues;
 }
