@@ -147,7 +147,9 @@ void Drain::move(Route const& route)
     ReceiptWriter receipts(m_target, route.vhost);
     std::function<void(amqp::Delivery const&)> observe;
     if (original == route.to && has_receipts(m_target, route.vhost)) {
-        observe = [&](amqp::Delivery const& delivery) { receipts.add(receipt_of(original, delivery)); };
+        observe = [&](amqp::Delivery const& delivery) {
+            receipts.add(receipt_of(original, delivery.routing_key, delivery));
+        };
     }
     transfer::Move move(m_source.session(route.vhost), m_target.session(route.vhost),
                         {.from = route.from,

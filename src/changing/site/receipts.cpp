@@ -19,12 +19,12 @@ constexpr int k_receipt_digits = 16;
 
 } // namespace
 
-std::uint64_t receipt_of(std::string const& queue, amqp::Delivery const& delivery)
+std::uint64_t receipt_of(std::string const& queue, std::string const& routing_key, amqp::Delivery const& delivery)
 {
     auto const properties = amqp::decoded(delivery.encoded_properties);
     auto receipt = base::digest(delivery.body);
     for (auto const& part :
-         {queue, delivery.routing_key, properties.message_id.value_or(""), properties.correlation_id.value_or(""),
+         {queue, routing_key, properties.message_id.value_or(""), properties.correlation_id.value_or(""),
           std::to_string(properties.timestamp.value_or(0))}) {
         receipt = base::digest(part, receipt);
     }

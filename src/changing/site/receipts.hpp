@@ -13,7 +13,7 @@ namespace rmqha::site {
 class Site;
 
 /// Of what the way to the standby leaves unchanged: the routing key, body, IDs and timestamp. Pure.
-std::uint64_t receipt_of(std::string const& queue, amqp::Delivery const& delivery);
+std::uint64_t receipt_of(std::string const& queue, std::string const& routing_key, amqp::Delivery const& delivery);
 
 /// Leaves the vhost with an empty queue for them. A failure is only reported: it must not hold up a switch.
 void start_receipts(Site& site, std::string const& vhost);

@@ -120,7 +120,11 @@ void set_delivered_aside(Pair& pair, std::set<std::string> const& accepted, Outc
         auto receipts = read_receipts(pair.active(), vhost);
         for (auto const& route : routes) {
             auto const has_receipt = [&](transfer::MessageView const& message) {
-                return receipts.remove(receipt_of(route.to, message.delivery()));
+                auto const& delivery = message.delivery();
+                auto const* const death = message.death(); // it may have left a delay queue whose copy was delivered
+                return receipts.remove(receipt_of(route.to, delivery.routing_key, delivery)) ||
+                       (death != nullptr && death->reason == "expired" &&
+                        receipts.remove(receipt_of(death->queue, death->routing_keys.front(), delivery)));
             };
             if (route.vhost == vhost && receipts.size() > 0 && length_of(lost, route) > 0) {
                 drain.move({vhost, route.from, set_aside_queue(route.to), true, transfer::Selection::by(has_receipt)});

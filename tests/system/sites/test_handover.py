@@ -125,6 +125,15 @@ class TestRejoin:
         assert "nothing to do" in scene.site("rejoin")
         assert not [name for site in (scene.east, scene.west) for name in site.lengths() if "undelivered" in name or "receipts" in name]
 
+    def test_a_delay_that_ran_out_at_both_sites_is_not_delivered_again(self, scene):
+        scene.declare("later", {**QUORUM, **TO_MAIL, "x-dead-letter-exchange": "", "x-message-ttl": 40_000})
+        scene.set_up()
+        scene.publish("later", range(3))
+        scene.await_copies(scene.west, later=3)
+        scene.declare_disaster("--force")
+        wait_until("they are due", lambda: scene.east.lengths()["mail"] == 3)
+        assert scene.json("rejoin --yes")["set_aside"] == 3
+
     def test_a_rejoin_that_is_killed_at_every_step_sorts_the_same(self, scene):
         scene.set_up()
         scene.publish("orders", range(50))
