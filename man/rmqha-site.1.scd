@@ -396,7 +396,7 @@ data: without it, nothing is trimmed.
 	Done in part; run the same command again. *plan*: something is not possible, or needs *--accept*. *setup*: messages have no
 	copy. *rejoin*: messages wait for *--deliver*, or a warning names
 	access that you have to change. *remove*: the
-	standby does not answer, a queue stays, or extra_bcc could not be cleared. *switch*: also when it is finished, but the new site lacks a user.
+	standby does not answer; or the pair is gone, but a queue or extra_bcc stays. *switch*: also when it is finished, but the new site lacks a user.
 
 *69*
 	A site does not answer, or another command is changing the pair. Commands wait up to two minutes for *run*.

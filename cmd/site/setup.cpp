@@ -174,7 +174,7 @@ ExitStatus remove_pair(Context& context, site::PairNames const& names)
                    output::document({{"dry_run", context.dry_run()}, {"objects", changes.size()}, {"sites", members}}),
                    true));
         for (auto const& one : removal.left) {
-            context.console.warn(fmt::format("{}, so it stays. {}", one.text, one.remedy));
+            context.console.warn(fmt::format("{}, so it stays until you delete it. {}", one.text, one.remedy));
         }
         return is_complete && removal.left.empty() && !pair.failure(pair.standby()) ? ExitCode::ok : ExitCode::partial;
     };

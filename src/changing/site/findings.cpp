@@ -143,8 +143,8 @@ private:
         }
         for (auto const& [site, queue] : m_status.unrouted) {
             add({"SITE-UNROUTED", Severity::warning, health::Object::of_queue(queue.first, queue.second),
-                 "its messages were in a queue that was deleted, or came just after a binding was; no other queue may "
-                 "have them",
+                 "its messages may have reached no consumer: their queue was deleted, or they came just after a "
+                 "binding was",
                  "purge it, or: " + move_back_command({site, m_status.active.name}, queue, "QUEUE")});
         }
     }

@@ -144,7 +144,9 @@ private:
             return {"waiting", fmt::format("waiting to fence {} when it returns", lost.title())};
         }
         fence_site(m_pair, lost);
-        return {"fenced", fmt::format("{} is back, and fenced; next: {}", lost.title(), m_pair.command("rejoin"))};
+        return {"fenced",
+                fmt::format("{} is back, and fenced; next: {}", lost.title(),
+                            m_pair.command(m_record.phase == Phase::promoted ? "rejoin" : "switch --resume"))};
     }
 
     TrimEvent trim()

@@ -214,13 +214,18 @@ std::vector<topology::Obstacle> only_copy_obstacles(Pair& pair, Deletions const&
         auto const listed = total_of(deletions.sites.at(slot)->vhosts.at(queue.first).readings, queue.second);
         auto const messages = std::max<std::uint64_t>(
             listed.value_or(0), site.queue_state(queue.first, queue.second).value_or(amqp::QueueState{}).messages);
+        bool const has_vhost =
+            deletions.sites.at(active) != nullptr && deletions.sites.at(active)->vhosts.contains(queue.first);
         if (messages > 0 || !listed) {
             obstacles.push_back(
                 {k_only_copies_key,
                  fmt::format("{} at {} may hold the only copies of {}", queue_title(queue.first, queue.second),
                              site.title(), messages > 0 ? base::counted(messages, "message") : "its messages"),
                  fmt::format("To keep them, run `{}`.",
-                             move_back_command({site.name(), pair.active().name()}, queue, "QUEUE"))});
+                             has_vhost ? move_back_command({site.name(), pair.active().name()}, queue, "QUEUE")
+                                       : fmt::format("rmqha --context {} --vhost {} queue purge {} --save FILE",
+                                                     base::shell_word(site.name()), base::shell_word(queue.first),
+                                                     base::shell_word(queue.second)))});
         }
     };
     auto const marked = pair.is_member(pair.standby()) ? read_unbound(pair.standby(), pair.record().epoch) : Unbound{};
