@@ -169,7 +169,8 @@ def access(site, operator):
     return ({(user, password, vhost) for user, password in operator.logins for vhost in operator.vhosts
              if site.admits(user, password, vhost)}
             | {tuple(sorted(one.items())) for one in site.api("GET", "permissions") if one["user"].startswith(USER)}
-            | {(one["name"], tag) for one in site.api("GET", "users") if one["name"].startswith(USER) for tag in ["", *one["tags"]]})
+            | {(one["name"], tag) for one in site.api("GET", "users") if one["name"].startswith(USER)
+               for tag in ["", *one["tags"]]})
 
 
 def take(site, queues):
@@ -220,4 +221,5 @@ def test_seed(pair, seed):
     kept = take(east, [(vhost, "rmqha.site.undelivered." + queue) for vhost, queue in operator.waiting])
     # A killed classic queue can lose what it has confirmed, but not what it has had for seconds.
     assert lost <= kept and (rejoined.code == 3 or not kept), f"not kept apart: {sorted(lost - kept)}"
-    print(f"seed {seed}: {len(lost)} lost, {announced} announced, {len(kept)} kept apart; pending {pending}; {changes}", flush=True)
+    print(f"seed {seed}: {len(lost)} lost, {announced} announced, {len(kept)} kept apart; pending {pending}; {changes}",
+          flush=True)

@@ -181,7 +181,8 @@ class TestLinks:
         scene.set_up()
         scene.publish("mail", range(5))
         scene.spawn("run --interval 1s")
-        wait_until("it holds them", lambda: scene.west.api("GET", f"queues/{VHOST}/rmqha.site.copy.mail").get("messages_unacknowledged"))
+        wait_until("it holds them",
+                   lambda: scene.west.api("GET", f"queues/{VHOST}/rmqha.site.copy.mail").get("messages_unacknowledged"))
         scene.await_round()
         scene.await_round()
         scene.east.api("DELETE", f"bindings/{VHOST}/e/shop/q/mail/mail")

@@ -123,7 +123,8 @@ class TestRejoin:
         scene.publish("new", [6001], scene.west)
         assert scene.numbers(scene.west, "new") == [6000, 6001]
         assert "nothing to do" in scene.site("rejoin")
-        assert not [name for site in (scene.east, scene.west) for name in site.lengths() if "undelivered" in name or "receipts" in name]
+        assert not [name for site in (scene.east, scene.west) for name in site.lengths()
+                    if "undelivered" in name or "receipts" in name]
 
     def test_a_delay_that_ran_out_at_both_sites_is_not_delivered_again(self, scene):
         scene.declare("later", {**QUORUM, **TO_MAIL, "x-dead-letter-exchange": "", "x-message-ttl": 40_000})
