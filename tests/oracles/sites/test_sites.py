@@ -12,8 +12,9 @@ import pytest
 from lab.program import ANY
 from lab.random_topology import random_topology
 from lab.wait import wait_until
+from lab.witness import take_all
 from system.sites.clients import Consumer, Publisher
-from system.sites.pair import Pair
+from system.sites.pair import VHOST, Pair
 
 
 @pytest.fixture(scope="module")
@@ -66,6 +67,14 @@ def drain(site, queues):
     wait_until("the queues are empty", is_quiet)
 
 
+def undelivered(site):
+    """Takes the messages that a rejoin has kept apart."""
+    prefix = "rmqha.site.undelivered."
+    with site.connect(VHOST) as connection:
+        return {(name.removeprefix(prefix), body.decode()) for name in site.lengths() if name.startswith(prefix)
+                for _, _, body in take_all(connection.channel(), name)}
+
+
 def test_seed(pair, trims, seed, cleanup):
     dice, east, west = random.Random(seed), pair.east, pair.west
     vhost = pair.reset()
@@ -78,7 +87,8 @@ def test_seed(pair, trims, seed, cleanup):
     ends = final_queues(vhost, topology)
     vhost.client.close()
     plan = pair.set_up()
-    covered = {queue["name"] for queue in plan["queues"] if queue["covered"]}
+    # Celery's queue has a link, but counts as not covered until its traffic shows a named exchange.
+    covered = {queue["name"] for queue in plan["queues"] if queue["covered"] or queue["note"].startswith("Celery ")}
     promised = {queue["name"] for queue in plan["queues"] if not queue["gap"]}
     expected = {queue.name for queue in topology.queues if not queue.unusual and queue.role != "subscriber"}
     assert expected <= covered, f"not covered: {expected - covered}"
@@ -100,7 +110,7 @@ def test_seed(pair, trims, seed, cleanup):
     after = Consumer([west], {queue.name: "quick"
                               for queue in topology.queues if queue.name in covered and queue.role != "delay"})
     cleanup.callback(after.stop)
-    bound = pair.declare_disaster()["bounds"]["repeats_max"]
+    bound = pair.declare_disaster("--accept", "user-id")["bounds"]["repeats_max"]
     drain(west, covered)
     owed = {(queue, body) for body in publisher.confirmed for index in [int(body.split()[0])]
             if topology.flows[index].exchange for queue in ends[index] & promised}
@@ -109,12 +119,16 @@ def test_seed(pair, trims, seed, cleanup):
     assert repeats <= bound, f"{repeats} repeats, and at most {bound} were announced"
 
     east.start()
-    late = pair.json("rejoin --yes")["moved"]
+    late = pair.json("rejoin --yes --accept user-id", exits=(0, 3))["moved"]
     drain(west, covered)
+    apart = undelivered(east)
+    assert not apart & after.finished.keys(), f"delivered, and yet kept apart: {sorted(apart & after.finished.keys())[:5]}"
+    pair.site("rejoin")
     lost = missing - after.finished.keys()
     assert not lost, f"{len(lost)} lost, such as {sorted(lost)[:5]}"
     trimmer.terminate()
     trimmed = sum(int(count.replace(",", "")) for count in re.findall(r"trimmed ([\d,]+)", trimmer.finish(ANY)))
     print(f"seed {seed}: {len(owed)} owed, {trimmed} trimmed, {len(missing)} only in the buffers, {late} late, "
+          f"{len(apart)} kept apart, "
           f"{repeats} of at most {bound} repeated; {habits}", flush=True)
     trims.append(trimmed)
