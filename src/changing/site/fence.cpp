@@ -10,6 +10,7 @@
 #include "output/console.hpp"
 #include "safety/observation.hpp"
 #include "site/site.hpp"
+#include "base/broker_tool.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -210,6 +211,17 @@ void grant(Site& site, Permission const& permission)
                .path = management::path_of("/api/permissions", permission.vhost, permission.user),
                .body = base::json_text(body)},
               permission_title(permission));
+}
+
+std::string grant_command(Permission const& permission)
+{
+    return base::tool_line({"rabbitmqctl", "set_permissions", "-p", permission.vhost},
+                           {permission.user, permission.configure, permission.write, permission.read});
+}
+
+Permission all_permissions(std::string const& vhost, std::string const& user)
+{
+    return {vhost, user, ".*", ".*", ".*"};
 }
 
 void fence(Site& site, FenceScope const& scope)

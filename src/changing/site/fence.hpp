@@ -39,6 +39,10 @@ std::vector<Permission> open_permissions(Site& site, FenceScope const& scope);
 
 void grant(Site& site, Permission const& permission);
 
+/// The line with which an operator does the same on a node's host.
+std::string grant_command(Permission const& permission);
+Permission all_permissions(std::string const& vhost, std::string const& user);
+
 /// Revokes the permissions, closes the connections, and returns once both are gone. Users with the tag monitoring keep
 /// empty permissions. Throws Error.
 void fence(Site& site, FenceScope const& scope);

@@ -1,9 +1,9 @@
 #include "site/findings.hpp"
 
-#include "base/broker_tool.hpp"
 #include "base/units.hpp"
 #include "site/cautions.hpp"
 #include "site/plan.hpp"
+#include "site/fence.hpp"
 
 #include <fmt/format.h>
 
@@ -206,8 +206,7 @@ private:
                  fmt::format(R"(user "{}" does not have all permissions in it; it holds {})", m_status.user,
                              messages ? base::counted(*messages, "message") : "an unknown number of messages"),
                  fmt::format("leave it out with --vhosts of site setup, or at {}: {}", m_status.active.name,
-                             base::tool_line({"rabbitmqctl", "set_permissions", "-p", vhost},
-                                             {m_status.user, ".*", ".*", ".*"}))});
+                             grant_command(all_permissions(vhost, m_status.user)))});
         }
     }
 

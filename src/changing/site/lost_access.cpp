@@ -1,35 +1,58 @@
 #include "site/lost_access.hpp"
 
 #include "base/json.hpp"
-#include "management/fields.hpp"
 #include "setup/state.hpp"
-#include "site/fence.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace rmqha::site {
 namespace {
 
-std::optional<std::vector<std::string>> stored_differences(Pair& pair)
+std::set<Permission> saved_permissions(Pair& pair)
 {
-    auto const json =
-        base::parsed_json<nlohmann::json>(pair.active().parameter(k_lost_access_parameter).value_or("{}"));
-    auto const differences = management::texts(json, "differences");
-    return differences && management::number(json, "epoch") == pair.record().epoch ? std::optional(*differences)
-                                                                                   : std::nullopt;
+    auto const text = pair.standby().parameter(k_lost_access_parameter);
+    if (!text) {
+        return {};
+    }
+    try {
+        auto const json = base::required_json<nlohmann::json>(*text);
+        return json.at("epoch") == pair.record().epoch ? json.at("permissions").get<std::set<Permission>>()
+                                                       : std::set<Permission>{};
+    } catch (nlohmann::json::exception const&) {
+        base::fail(base::ExitCode::data, R"({}: cannot read the global parameter "{}")", pair.standby().title(),
+                   k_lost_access_parameter);
+    }
+}
+
+bool is_for_same_user(Permission const& one, Permission const& other)
+{
+    return one.vhost == other.vhost && one.user == other.user;
 }
 
 } // namespace
 
-void note_lost_access(Pair& pair)
+void save_lost_permissions(Pair& pair, FenceScope const& scope)
 {
-    if (stored_differences(pair)) {
-        return;
+    if (auto const open = open_permissions(pair.standby(), scope); !open.empty()) {
+        auto saved = saved_permissions(pair);
+        saved.insert_range(open);
+        pair.standby().set_parameter(
+            k_lost_access_parameter,
+            base::json_text(nlohmann::json{{"epoch", pair.record().epoch}, {"permissions", saved}}));
     }
+}
+
+std::vector<std::string> lost_access(Pair& pair)
+{
     auto const& record = pair.record();
     auto const lost = setup::get_setup(pair.standby().api()).setup;
     auto const active = setup::get_setup(pair.active().api()).setup;
     std::vector<std::string> differences;
+    auto const add = [&](std::string const& what, std::string const& command = "") {
+        differences.push_back(fmt::format("{} {}; if that still holds, {} at {}", pair.standby().title(), what,
+                                          command.empty() ? "do the same" : fmt::format("run `{}`", command),
+                                          pair.active().title()));
+    };
     std::set<std::string> deleted;
     for (auto const& name : copied_users(record)) {
         setup::Identity const id{.kind = setup::Kind::user, .names = {name}};
@@ -42,28 +65,31 @@ void note_lost_access(Pair& pair)
             continue;
         }
         if (there == nullptr) {
-            differences.push_back(fmt::format("had deleted user \"{}\"", name));
+            add(fmt::format("had deleted user \"{}\"", name));
         } else if (field_of(*there, "password_hash") != field_of(*here, "password_hash") ||
                    field_of(*there, "tags") != field_of(*here, "tags")) {
-            differences.push_back(fmt::format("had another password or other tags for user \"{}\"", name));
+            add(fmt::format("had another password or other tags for user \"{}\"", name));
         }
     }
-    auto const permissions = permissions_in(lost, fence_scope(record, record.standby(), pair.standby().user()));
-    for (auto const& one : record.permissions) {
-        // A planned switch may have fenced it before it was lost.
-        if (!deleted.contains(one.user) && std::ranges::any_of(permissions, gives_access) &&
-            !std::ranges::binary_search(permissions, one)) {
-            differences.push_back(
-                fmt::format(R"(had revoked or changed the permissions of "{}" in vhost "{}")", one.user, one.vhost));
-        }
-    }
-    pair.active().set_parameter(k_lost_access_parameter,
-                                base::json_text(nlohmann::json{{"epoch", record.epoch}, {"differences", differences}}));
-}
 
-std::vector<std::string> read_lost_access(Pair& pair)
-{
-    return stored_differences(pair).value_or(std::vector<std::string>{});
+    auto const open = saved_permissions(pair);
+    if (open.empty()) { // a planned switch had fenced it before it was lost
+        return differences;
+    }
+    auto const empty = permissions_in(lost, fence_scope(record, record.standby(), pair.standby().user()));
+    for (auto const& one : record.permissions) {
+        if (!deleted.contains(one.user) && !open.contains(one) && !std::ranges::binary_search(empty, one)) {
+            add(fmt::format(R"(had revoked or changed the permissions of "{}" in vhost "{}")", one.user, one.vhost));
+        }
+    }
+    auto const granted = permissions_in(active, {.vhosts = setup::vhosts_of(active), .exempt = {}});
+    for (auto const& one : open) {
+        auto const is_same = std::bind_front(is_for_same_user, one);
+        if (std::ranges::none_of(record.permissions, is_same) && std::ranges::none_of(granted, is_same)) {
+            add(fmt::format(R"(had admitted "{}" to vhost "{}")", one.user, one.vhost), grant_command(one));
+        }
+    }
+    return differences;
 }
 
 } // namespace rmqha::site

@@ -1,19 +1,19 @@
 #pragma once
 
+#include "site/fence.hpp"
 #include "site/pair.hpp"
 
 #include <string>
 #include <vector>
 
-// What changed at the lost site after the standby's last update is undone by the disaster. Only that site can tell, and
-// only until it is fenced. Both functions throw Error.
+// A disaster undoes what changed at the lost site after the standby's last update. Only that site has those changes, and
+// its fence erases the permissions among them. Both functions throw Error.
 namespace rmqha::site {
 
-/// Compares the users and permissions of the lost site with the active one's, and stores the result there. Does nothing
-/// the second time.
-void note_lost_access(Pair& pair);
+/// Stores the permissions of the lost site there, before it is fenced. What an earlier call has stored stays.
+void save_lost_permissions(Pair& pair, FenceScope const& scope);
 
-/// The differences, in words.
-std::vector<std::string> read_lost_access(Pair& pair);
+/// Each user and permission that the lost site had otherwise than the active one, in words, with what to do about it.
+std::vector<std::string> lost_access(Pair& pair);
 
 } // namespace rmqha::site

@@ -1,6 +1,5 @@
 #include "site/plan.hpp"
 
-#include "base/broker_tool.hpp"
 #include "base/random.hpp"
 #include "base/units.hpp"
 #include "policy/pattern.hpp"
@@ -50,8 +49,7 @@ void add_scope_obstacles(Plan& plan)
                                       fmt::format(R"(user "{}" does not have all permissions at site "{}")",
                                                   plan.active.user, plan.active.name),
                                       fmt::format("Leave it out with --vhosts, or run `{}` there.",
-                                                  base::tool_line({"rabbitmqctl", "set_permissions", "-p", vhost},
-                                                                  {plan.active.user, ".*", ".*", ".*"}))});
+                                                  grant_command(all_permissions(vhost, plan.active.user)))});
         }
     }
     auto const covered = static_cast<std::size_t>(std::ranges::count_if(plan.queues, &QueueCoverage::is_covered));

@@ -1,6 +1,5 @@
 #include "site/procedure.hpp"
 
-#include "base/broker_tool.hpp"
 #include "output/console.hpp"
 #include "policy/pattern.hpp"
 #include "procedure/journal.hpp"
@@ -62,21 +61,9 @@ FenceScope fence_scope_of(Pair& pair, Site& site)
 
 void fence_site(Pair& pair, Site& site)
 {
-    if (is_after_disaster(pair.record().phase)) {
-        try {
-            note_lost_access(pair);
-        } catch (base::Error const& error) { // the fence matters more
-            pair.session().console.warn(fmt::format("cannot compare the users of the sites: {}", error.what()));
-        }
-    }
     auto const scope = fence_scope_of(pair, site);
-    for (auto const& one : open_permissions(site, scope)) {
-        if (!pair.record().vhosts.contains(one.vhost)) { // nothing else keeps them
-            pair.session().console.warn(fmt::format(R"({} does not have vhost "{}". To admit its user there: {})",
-                                                    pair.active().title(), one.vhost,
-                                                    base::tool_line({"rabbitmqctl", "set_permissions", "-p", one.vhost},
-                                                                    {one.user, one.configure, one.write, one.read})));
-        }
+    if (is_after_disaster(pair.record().phase)) {
+        save_lost_permissions(pair, scope);
     }
     fence(site, scope);
 }

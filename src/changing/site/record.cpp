@@ -16,7 +16,16 @@ constexpr std::array<std::string_view, 5> k_phases{"steady", "switching", "openi
 
 } // namespace
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Permission, vhost, user, configure, write, read)
+void to_json(nlohmann::json& json, Permission const& one)
+{
+    json = {{"vhost", one.vhost}, {"user", one.user}, {"configure", one.configure}, {"write", one.write}, {"read", one.read}};
+}
+
+void from_json(nlohmann::json const& json, Permission& one)
+{
+    one = {json.at("vhost"), json.at("user"), json.at("configure"), json.at("write"), json.at("read")};
+}
+
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Member, id, user, uris)
 
 std::string_view to_string(Phase phase)

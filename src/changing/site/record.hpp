@@ -2,6 +2,8 @@
 
 #include "site/names.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <array>
 #include <chrono>
 #include <cstdint>
@@ -36,6 +38,9 @@ struct Permission {
 
     auto operator<=>(Permission const&) const = default;
 };
+
+void to_json(nlohmann::json& json, Permission const& one);
+void from_json(nlohmann::json const& json, Permission& one);
 
 struct Member {
     std::string id{};                ///< random; a site that replaces a lost one gets another

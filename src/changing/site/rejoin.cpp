@@ -1,6 +1,5 @@
 #include "site/rejoin.hpp"
 
-#include "base/broker_tool.hpp"
 #include "output/console.hpp"
 #include "setup/pruning.hpp"
 #include "site/lost_access.hpp"
@@ -9,6 +8,7 @@
 #include "site/switch_steps.hpp"
 #include "topology/counter.hpp"
 #include "transfer/scan.hpp"
+#include "site/fence.hpp"
 
 #include <ranges>
 
@@ -68,8 +68,7 @@ void require_access(Site& lost, SiteFacts const& facts, Record const& record)
                 fmt::format(
                     R"({}: vhost "{}" holds messages that have no copy, and user "{}" does not have all permissions in it)",
                     lost.title(), vhost, facts.user),
-                fmt::format("Run `{}` there.", base::tool_line({"rabbitmqctl", "set_permissions", "-p", vhost},
-                                                               {facts.user, ".*", ".*", ".*"})));
+                fmt::format("Run `{}` there.", grant_command(all_permissions(vhost, facts.user))));
         }
     }
 }
@@ -234,16 +233,12 @@ Procedure plan_rejoin(Pair& pair, RejoinOptions const& options)
                  {"sort",
                   fmt::format("move those that {} has delivered to queues named QUEUE{}", active.title(),
                               k_set_aside_suffix),
-                  [&pair, accepted](Outcome& outcome) { set_delivered_aside(pair, accepted, outcome); }}};
-    }
-    if (phase == Phase::promoted) {
-        steps.push_back({"compare-access", "compare the users and permissions that it had", [&](Outcome& /*outcome*/) {
-                             for (auto const& one : read_lost_access(pair)) {
-                                 pair.session().console.warn_incomplete(
-                                     fmt::format("{} {}; if that still holds, do the same at {}", lost.title(), one,
-                                                 active.title()));
-                             }
-                         }});
+                  [&pair, accepted](Outcome& outcome) { set_delivered_aside(pair, accepted, outcome); }},
+                 {"compare-access", "compare the users and permissions that it had", [&](Outcome& /*outcome*/) {
+                      for (auto const& one : lost_access(pair)) {
+                          pair.session().console.warn_incomplete(one);
+                      }
+                  }}};
     }
     if (phase == Phase::promoted || pair.has_stale_record()) {
         steps.push_back(phase_step(pair, Phase::steady, fmt::format("record that {} is the standby", lost.title())));

@@ -81,8 +81,10 @@ class TestAccess:
         scene.east.api("DELETE", f"users/{USER}-deleted")
         scene.east.api("PUT", f"users/{USER}-renewed", {"password": "new", "tags": ""})
         scene.east.api("DELETE", f"permissions/{VHOST}/{USER}-revoked")
+        scene.east.add_user(f"{USER}-joined", "new", VHOST)
         scene.declare_disaster("--force")
-        assert re.findall(f'"{USER}-(\\w+)"', scene.site("rejoin --yes", exits=3)) == ["deleted", "renewed", "revoked"]
+        said = scene.site("rejoin --yes", exits=3)
+        assert re.findall(f'"{USER}-(\\w+)"', said) == ["deleted", "renewed", "revoked", "joined"]
 
 
 class TestDefinitions:
@@ -270,5 +272,6 @@ class TestCoverage:
         assert trimmer.prints("is back, and fenced") and not scene.east.admits(USER, PASSWORD, SECOND)
         scene.assert_refused("set_permissions", "rejoin --yes", exits=77)
         Vhost(scene.east, SECOND).permit()
-        assert "no application has permissions" in scene.site("rejoin --yes --deliver", exits=3).flat
+        said = scene.site("rejoin --yes --deliver", exits=3).flat
+        assert "no application has permissions" in said and f"set_permissions -p {SECOND} {USER} " in said
         assert scene.kept(scene.west, "jobs", SECOND) == [0, 1, 2]
