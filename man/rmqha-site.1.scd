@@ -88,6 +88,9 @@ unnoticed.
 *stream*
 	The messages and offsets of streams. The stream itself is declared at the standby.
 
+*queue-type*
+	Queues of a type that a plugin adds. They are not declared at the standby.
+
 *transient*
 	Queues that are exclusive, auto-delete, not durable or expiring, and those of MQTT and STOMP subscribers. A durable queue that has
 	expired at the standby is declared again in a disaster, with its bindings.
@@ -293,7 +296,7 @@ properties shows only after the fence, the rest of its queue stays, and the swit
 	@help.
 
 *--accept* _KEY_
-	@help. _stream_, _transient_ and _name_ leave the messages of such queues behind. _delay-queue_, _user-id_ and _amqp-1.0_ let messages be
+	@help. _stream_, _queue-type_, _transient_ and _name_ leave the messages of such queues behind. _delay-queue_, _user-id_ and _amqp-1.0_ let messages be
 	altered. _broken-links_ starts although a link is down. _links_ leaves shovels and federation upstreams
 	behind. _unfenced-clients_ starts despite clients that use LDAP, tokens or rmqha's login; the switch only finishes once they are
 	gone. _max-length_ and _max-length-bytes_ make room in a full drop-head queue by dropping what it holds, including

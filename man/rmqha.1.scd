@@ -591,6 +591,9 @@ _prefetch_
 _priority_
 	Messages with a higher priority would be delivered first.
 
+_queue-type_
+	A queue of a type that a plugin adds gets no copies at a standby.
+
 _replace_
 	A queue or exchange is missing for a moment while it is replaced.
 

@@ -110,7 +110,8 @@ void add_site_status(Command site)
     command.add_number("--repeats-max", options->limits.repeats_max, {},
                        "warn when a disaster would repeat more messages of one queue (default 100000)");
     command.add_duration("--probe-timeout", options->probe_timeout, "how long to wait for the probes (default 10s)");
-    add_accept(command, {site::k_backlog_key, "default-exchange", "exchange-type", "stream", "transient", "name"},
+    add_accept(command,
+               {site::k_backlog_key, "default-exchange", "exchange-type", "stream", "queue-type", "transient", "name"},
                "do not warn about this gap in coverage; repeatable");
     command.set_examples({{"rmqha site status --active east --standby west", "probe every link, and compare the sites"},
                           {"rmqha site status --active east --standby west --format nagios", "as a Nagios plugin"}});

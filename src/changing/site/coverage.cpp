@@ -19,6 +19,16 @@ bool routes_to_every_match(std::string const& type)
     return type == "direct" || type == "fanout" || type == "topic" || type == "headers";
 }
 
+bool belongs_to_client(topology::Queue const& queue)
+{
+    return queue.auto_delete || queue.exclusive || owner_of(queue) == topology::Owner::connection;
+}
+
+bool has_known_type(topology::Queue const& queue)
+{
+    return queue.type == "classic" || queue.type == "quorum" || queue.type == "stream";
+}
+
 void set_gap(QueueCoverage& queue, Gap gap, std::string note)
 {
     queue.gap = gap;
@@ -73,17 +83,17 @@ struct Patterns {
 
 QueueCoverage coverage_of_queue(topology::Model const& model, topology::Queue const& queue, Patterns const& patterns)
 {
-    auto as_durable = queue;
-    as_durable.durable = true;
     QueueCoverage result{.vhost = model.topology().vhost,
                          .name = queue.name,
                          .behavior = model.behavior(queue),
-                         .movable =
-                             outlives_clients(as_durable) && queue.type != "stream" && !is_site_local(queue.name),
-                         .is_lasting = outlives_clients(as_durable),
+                         .movable = !belongs_to_client(queue) && has_known_type(queue) && queue.type != "stream" &&
+                                    !is_site_local(queue.name),
+                         .is_lasting = !belongs_to_client(queue),
                          .is_durable = queue.durable};
     if (queue.type == "stream") {
         set_gap(result, Gap::stream, "the messages and offsets of a stream stay at their site");
+    } else if (result.is_lasting && !has_known_type(queue)) {
+        set_gap(result, Gap::queue_type, fmt::format("rmqha does not know the queue type \"{}\"", queue.type));
     } else if (is_transient(queue, result.behavior)) {
         set_gap(result, Gap::transient, "it is transient, expires, or belongs to one client");
     } else if (!patterns.queues.matches(queue.name)) {
@@ -115,7 +125,8 @@ QueueCoverage coverage_of_queue(topology::Model const& model, topology::Queue co
 
 std::string_view to_string(Gap gap)
 {
-    constexpr std::array k_words{"", "default-exchange", "exchange-type", "stream", "transient", "name", "excluded"};
+    constexpr std::array k_words{"",           "default-exchange", "exchange-type", "stream",
+                                 "queue-type", "transient",        "name",          "excluded"};
     return k_words.at(static_cast<std::size_t>(gap));
 }
 
@@ -134,8 +145,7 @@ bool has_inlet(topology::Model const& model, std::string const& queue)
 
 bool outlives_clients(topology::Queue const& queue)
 {
-    return queue.durable && !queue.auto_delete && owner_of(queue) != topology::Owner::connection && !queue.exclusive &&
-           (queue.type == "classic" || queue.type == "quorum" || queue.type == "stream");
+    return queue.durable && !belongs_to_client(queue) && has_known_type(queue);
 }
 
 bool is_transient(topology::Queue const& queue, topology::QueueBehavior const& behavior)

@@ -12,7 +12,7 @@ namespace rmqha::site {
 inline constexpr std::size_t k_most_covered_queues = 500;
 
 /// Why messages of a queue have no copy at the standby.
-enum class Gap { none, default_exchange, exchange_type, stream, transient, name, excluded };
+enum class Gap { none, default_exchange, exchange_type, stream, queue_type, transient, name, excluded };
 
 /// "default-exchange", "stream", ...: what --accept names.
 std::string_view to_string(Gap gap);

@@ -48,6 +48,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "policy",
                                                                        "prefetch",
                                                                        "priority",
+                                                                       "queue-type",
                                                                        "replace",
                                                                        "replication",
                                                                        "route",
