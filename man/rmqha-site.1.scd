@@ -318,7 +318,9 @@ caught up, and a planned switch leads back to it. What only the lost site had de
 If the lost site had other users, passwords or permissions than the disaster switch has put in force, *rejoin* names them, and exits with 3.
 Repeat those changes at the active site, whose definitions now count.
 
-The messages from its queues end up in one of two queues. A message with its own TTL still expires there.
+Streams, and other queues that a switch cannot move, keep their messages at the lost site. *rejoin* names them, and exits with 3.
+
+The messages from its other queues end up in one of two queues. A message with its own TTL still expires there.
 
 _QUEUE_.before-switch
 	The active site has delivered a copy: one with the same routing key, body, message ID, correlation ID and timestamp. Delete them when
@@ -332,7 +334,8 @@ rmqha.site.undelivered._QUEUE_
 	@help. It declares their queues and vhosts where these are missing, but grants no application access.
 
 *--accept* _KEY_
-	@help: _max-length_, _max-length-bytes_, _unreadable-messages_ or _user-id_, as for *switch*.
+	@help: _stream_, _queue-type_, _transient_, _name_, _max-length_, _max-length-bytes_, _unreadable-messages_ or _user-id_, as
+	for *switch*.
 
 ## remove
 
@@ -398,7 +401,7 @@ data: without it, nothing is trimmed.
 *3*
 	Done in part; run the same command again. *plan*: something is not possible, or needs *--accept*. *setup*: messages have no
 	copy. *rejoin*: messages wait for *--deliver*, or a warning names
-	access that you have to change. *remove*: the
+	access that you have to change, or messages that stay. *remove*: the
 	standby does not answer; or the pair is gone, but a queue or extra_bcc stays. *switch*: also when it is finished, but the new site lacks a user.
 
 *69*

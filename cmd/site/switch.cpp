@@ -265,7 +265,9 @@ void add_site_switch(Command site)
     auto const rejoin = site.add_command("rejoin", "Make a site that is back after a disaster the standby");
     add_pair(rejoin, rejoining->names);
     rejoin.add_flag("--deliver", rejoining->delivers, "also deliver the messages that the active site never had");
-    add_accept(rejoin, with_loss_keys({"max-length", "max-length-bytes", "unreadable-messages", "user-id"}),
+    add_accept(rejoin,
+               with_loss_keys({"stream", "queue-type", "transient", "name", "max-length", "max-length-bytes",
+                               "unreadable-messages", "user-id"}),
                k_accept_help);
     rejoin.set_examples(
         {{"rmqha site rejoin --active west --standby east", "fence east, and deliver its late messages at west"},

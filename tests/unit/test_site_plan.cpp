@@ -75,6 +75,16 @@ TEST_CASE("the plan names each gap in coverage", "[site]")
                                             "unbound false default-exchange"});
 }
 
+TEST_CASE("a queue of an unknown type is a gap that lasts", "[site]")
+{
+    auto topology = site_with("east", k_bound_queue).vhosts.at("/").model->topology();
+    topology.queues.at(0).type = "jms";
+    auto const queue = site::coverage_of(topology::Model(topology), {}).at(0);
+    CHECK(queue.gap == site::Gap::queue_type);
+    CHECK(queue.is_lasting);
+    CHECK(site::strands_messages(queue, 1));
+}
+
 TEST_CASE("no link is planned with a name that crashes the federation plugin", "[site]")
 {
     CHECK(site::link_exchange(0, "Grüße ÿ") == "rmqha.site.from-1.Grüße ÿ"); // as earlier releases named it

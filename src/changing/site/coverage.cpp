@@ -138,6 +138,11 @@ std::string_view verdict_on(bool has_link, Gap gap, Proof proof)
     return gap != Gap::none || proof == Proof::some_copied ? "partly" : proof == Proof::all_copied ? "yes" : "unproved";
 }
 
+bool strands_messages(QueueCoverage const& queue, std::optional<std::uint64_t> length)
+{
+    return !queue.movable && (length != 0U || queue.gap == Gap::stream);
+}
+
 bool has_inlet(topology::Model const& model, std::string const& queue)
 {
     return model.route({.exchange = inlet_exchange(queue)}).queues.contains(queue);

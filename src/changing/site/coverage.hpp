@@ -56,6 +56,9 @@ inline constexpr char const* k_default_exchange_remedy = "publish through a name
 /// The queues of the applications in a vhost, sorted by name, judged by their bindings alone. Pure.
 std::vector<QueueCoverage> coverage_of(topology::Model const& model, Record const& record);
 
+/// Whether a queue that is not movable may hold messages. The broker's count of a stream can be old.
+bool strands_messages(QueueCoverage const& queue, std::optional<std::uint64_t> length);
+
 /// Whether the queue's inlet exists, and leads to it.
 bool has_inlet(topology::Model const& model, std::string const& queue);
 

@@ -2,13 +2,13 @@
 
 #include "output/console.hpp"
 #include "setup/pruning.hpp"
+#include "site/fence.hpp"
 #include "site/lost_access.hpp"
 #include "site/plan.hpp"
 #include "site/receipts.hpp"
 #include "site/switch_steps.hpp"
 #include "topology/counter.hpp"
 #include "transfer/scan.hpp"
-#include "site/fence.hpp"
 
 #include <ranges>
 
@@ -90,6 +90,13 @@ void empty_queues(Pair& pair, std::set<std::string> const& accepted, Outcome& ou
     std::vector<Route> unsorted;
     std::vector<Route> delivered;
     for (auto const& queue : coverage_of(facts, record)) {
+        std::string const key(to_string(queue.gap));
+        if (queue.is_lasting && !accepted.contains(key) &&
+            strands_messages(queue, total_of(facts.vhosts.at(queue.vhost).readings, queue.name))) {
+            pair.session().console.warn_incomplete(fmt::format(
+                "{} never had the messages of {}, and they stay at {}: {}. To allow that, add --accept {}",
+                pair.active().title(), queue_title(queue.vhost, queue.name), lost.title(), queue.note, key));
+        }
         if (!queue.movable) {
             continue;
         }

@@ -75,7 +75,7 @@ std::uint64_t check_queues(Handover const& handover, Plan const& plan)
             if (auto const withheld = total ? readings.at(queue.name).withheld() : 0; withheld > 0) {
                 require_due(handover, queue, withheld);
             }
-        } else if ((total != 0U || queue.gap == Gap::stream) && !handover.options.accepted.contains(key)) {
+        } else if (strands_messages(queue, total) && !handover.options.accepted.contains(key)) {
             refuse(
                 fmt::format("the messages of {} cannot be moved: {}", queue_title(queue.vhost, queue.name), queue.note),
                 fmt::format("To switch without the messages of such queues, add --accept {}.", key));

@@ -126,6 +126,14 @@ class TestRejoin:
         assert not [name for site in (scene.east, scene.west) for name in site.lengths()
                     if "undelivered" in name or "receipts" in name]
 
+    @pytest.mark.parametrize("words, exits", [("", 3), ("--accept stream", 0)])
+    def test_a_stream_keeps_messages_that_the_standby_never_had(self, scene, words, exits):
+        scene.declare("events", {"x-queue-type": "stream"})
+        scene.set_up("--accept", "stream")
+        scene.publish("events", range(3))
+        scene.declare_disaster("--force")
+        assert ('queue "events"' in scene.site("rejoin --yes " + words, exits=exits).flat) == (exits == 3)
+
     def test_a_delay_that_ran_out_at_both_sites_is_not_delivered_again(self, scene):
         scene.declare("later", {**QUORUM, **TO_MAIL, "x-dead-letter-exchange": "", "x-message-ttl": 40_000})
         scene.set_up()
