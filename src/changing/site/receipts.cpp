@@ -42,7 +42,7 @@ void start_receipts(Site& site, std::string const& vhost)
         });
     } catch (base::Error const& error) {
         site.session().console.warn_incomplete(
-            fmt::format("the rejoin cannot tell which messages were delivered: {}", error.what()));
+            fmt::format("the rejoin will take the delivered messages for undelivered: {}", error.what()));
     }
 }
 

@@ -20,7 +20,6 @@ void start_receipts(Site& site, std::string const& vhost);
 
 // These throw Error.
 
-/// False if an earlier release has made the switch.
 bool has_receipts(Site& site, std::string const& vhost);
 transfer::Fingerprints read_receipts(Site& site, std::string const& vhost);
 void delete_receipts(Site& site, std::string const& vhost);

@@ -73,7 +73,8 @@ void require_access(Site& lost, SiteFacts const& facts, Record const& record)
     }
 }
 
-/// Without receipts, any message of a queue with a link may have been delivered.
+/// A switch by 0.6.0 has left no receipts, nor marked the record as open. After it, any message of a queue with a link
+/// may have been delivered.
 void empty_queues(Pair& pair, std::set<std::string> const& accepted, Outcome& outcome)
 {
     auto& lost = pair.standby();
@@ -82,7 +83,7 @@ void empty_queues(Pair& pair, std::set<std::string> const& accepted, Outcome& ou
     auto record = pair.record();
     std::set<std::string> without_receipts;
     for (auto const& vhost : accessible_vhosts(pair.active(), record.vhosts)) {
-        if (!has_receipts(pair.active(), vhost)) {
+        if (!record.is_open && !has_receipts(pair.active(), vhost)) {
             without_receipts.insert(vhost);
         }
     }

@@ -134,6 +134,14 @@ class TestRejoin:
         scene.declare_disaster("--force")
         assert ('queue "events"' in scene.site("rejoin --yes " + words, exits=exits).flat) == (exits == 3)
 
+    def test_without_receipts_nothing_passes_for_delivered(self, scene):
+        scene.set_up()
+        scene.publish("orders", range(3), exchange="")
+        scene.declare_disaster("--force")
+        scene.west.api("DELETE", f"queues/{VHOST}/rmqha.site.receipts")
+        answer = scene.json("rejoin --yes", exits=3)
+        assert (answer["set_aside"], answer["undelivered"]) == (0, 3)
+
     def test_a_delay_that_ran_out_at_both_sites_is_not_delivered_again(self, scene):
         scene.declare("later", {**QUORUM, **TO_MAIL, "x-dead-letter-exchange": "", "x-message-ttl": 40_000})
         scene.set_up()
