@@ -296,7 +296,9 @@ properties shows only after the fence, the rest of its queue stays, and the swit
 	@help.
 
 *--accept* _KEY_
-	@help. _stream_, _queue-type_, _transient_ and _name_ leave the messages of such queues behind. _delay-queue_, _user-id_ and _amqp-1.0_ let messages be
+	@help. _stream_, _queue-type_, _transient_ and _name_ leave the messages of such queues behind, and _delayed-messages_ those in a
+	delayed-message exchange. _retained-messages_ leaves what MQTT, x-recent-history and x-lvc keep; a site that has one of these needs it,
+	since they cannot be counted. _delay-queue_, _user-id_ and _amqp-1.0_ let messages be
 	altered. _broken-links_ starts although a link is down. _links_ leaves shovels and federation upstreams
 	behind. _unfenced-clients_ starts despite clients that use LDAP, tokens or rmqha's login; the switch only finishes once they are
 	gone. _max-length_ and _max-length-bytes_ make room in a full drop-head queue by dropping what it holds, including

@@ -600,6 +600,9 @@ _replace_
 _replication_
 	A queue that was mirrored would have a single replica on RabbitMQ 4.
 
+_retained-messages_
+	*site switch*: what MQTT, or an exchange such as x-recent-history, keeps for later subscribers stays at the old site.
+
 _route_
 	Messages would no longer reach a queue.
 

@@ -245,11 +245,12 @@ void add_site_switch(Command site)
     command.add_text("--hook", wanted.hook, "COMMAND",
                      "shell command that moves the clients, run once the new site admits them");
     command.add_duration("--hook-timeout", wanted.hook_timeout, "longest time for each hook (default 5m)");
-    add_accept(command,
-               with_loss_keys({"stream", "queue-type", "transient", "name", "unreadable-messages", "delay-queue",
-                               "user-id", "amqp-1.0", site::k_broken_links_key, site::k_foreign_links_key,
-                               site::k_unfenced_key, "max-length", "max-length-bytes"}),
-               k_accept_help);
+    add_accept(
+        command,
+        with_loss_keys({"stream", "queue-type", "transient", "name", "unreadable-messages", "delay-queue", "user-id",
+                        "delayed-messages", site::k_retained_key, "amqp-1.0", site::k_broken_links_key,
+                        site::k_foreign_links_key, site::k_unfenced_key, "max-length", "max-length-bytes"}),
+        k_accept_help);
     add_resume(command, options->resume);
     command.set_examples({{"rmqha site switch --active east --standby west --hook ./move-dns",
                            "planned: west takes over, and nothing is lost"},

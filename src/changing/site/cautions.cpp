@@ -72,6 +72,20 @@ void add_limits(Plan& plan, std::string const& vhost, setup::Usage const& usage)
     }
 }
 
+std::vector<std::string> held_by_exchanges(Plan const& plan, bool (*holds)(topology::Exchange const&))
+{
+    std::vector<std::string> held;
+    for (auto const& [name, vhost] : plan.active.vhosts) {
+        for (auto const& exchange : vhost.model->topology().exchanges) {
+            if (plan.record.vhosts.contains(name) && holds(exchange)) {
+                held.push_back(fmt::format(R"(the messages that the {} exchange "{}" in vhost "{}" holds)",
+                                           exchange.type, exchange.name, name));
+            }
+        }
+    }
+    return held;
+}
+
 } // namespace
 
 void add_cautions(Plan& plan, setup::Usage const& usage)
@@ -95,21 +109,20 @@ void add_cautions(Plan& plan, setup::Usage const& usage)
     }
 }
 
+std::vector<std::string> retained_messages(Plan const& plan)
+{
+    auto kept = held_by_exchanges(
+        plan, [](topology::Exchange const& one) { return one.type == "x-recent-history" || one.type == "x-lvc"; });
+    if (plan.active.has_mqtt) {
+        kept.emplace(kept.begin(), "the retained messages of MQTT");
+    }
+    return kept;
+}
+
 std::vector<std::string> kept_by_plugins(Plan const& plan)
 {
-    std::vector<std::string> kept;
-    if (plan.active.has_mqtt) {
-        kept.emplace_back("the retained messages of MQTT");
-    }
-    for (auto const& [name, vhost] : plan.active.vhosts) {
-        for (auto const& exchange : vhost.model->topology().exchanges) {
-            if (plan.record.vhosts.contains(name) &&
-                (is_delayed(exchange) || exchange.type == "x-recent-history" || exchange.type == "x-lvc")) {
-                kept.push_back(fmt::format(R"(the messages that the {} exchange "{}" in vhost "{}" holds)",
-                                           exchange.type, exchange.name, name));
-            }
-        }
-    }
+    auto kept = retained_messages(plan);
+    kept.append_range(held_by_exchanges(plan, [](topology::Exchange const& one) { return is_delayed(one); }));
     return kept;
 }
 

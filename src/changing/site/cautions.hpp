@@ -10,6 +10,8 @@ void add_cautions(Plan& plan, setup::Usage const& usage);
 
 /// What plugins of the active site keep outside queues, and so is neither copied nor moved. Pure.
 std::vector<std::string> kept_by_plugins(Plan const& plan);
+/// Those of them that wait for later subscribers, and that no API counts.
+std::vector<std::string> retained_messages(Plan const& plan);
 
 /// Those of the active site that the standby neither has nor gets. Pure.
 std::vector<std::string> users_left_out(Plan const& plan);

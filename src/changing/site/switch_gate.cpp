@@ -14,15 +14,23 @@
 namespace rmqha::site {
 namespace {
 
-/// For the question; empty if there are none.
-std::string delayed_messages_left(Site& site, Record const& record)
+void check_plugins(Site& site, Plan const& plan, Procedure& procedure)
 {
-    auto all = topology::Counter(site.session())
-                   .count_delayed(std::nullopt)
-                   .value_or(std::vector<topology::DelayedMessages>{});
-    std::erase_if(all, [&](auto const& one) { return !record.vhosts.contains(one.vhost); });
-    auto const total = topology::total_of(all);
-    return total.is_zero() ? "" : fmt::format(", and leave {} behind", topology::delayed_text(total));
+    if (auto const retained = retained_messages(plan); !retained.empty()) {
+        procedure.obstacles.push_back({k_retained_key,
+                                       fmt::format("{} stay at {}", first_and_more(retained), site.title()),
+                                       "Publish them again at the new site."});
+    }
+    auto delayed = topology::Counter(site.session()).count_delayed(std::nullopt);
+    if (!delayed) {
+        base::fail(base::ExitCode::unavailable, "{}: cannot list its exchanges", site.title());
+    }
+    std::erase_if(*delayed, [&](auto const& one) { return !plan.record.vhosts.contains(one.vhost); });
+    if (auto const total = topology::total_of(*delayed); !total.is_zero()) {
+        procedure.obstacles.push_back({"delayed-messages",
+                                       fmt::format("{} would stay at {}", topology::delayed_text(total), site.title()),
+                                       "Switch when they have been delivered."});
+    }
 }
 
 [[noreturn]] void refuse(std::string const& reason, std::string const& hint)
@@ -272,21 +280,18 @@ void check_readiness(Handover const& handover, Procedure& procedure)
                 k_unfenced_key));
     }
     require_no_alarm(handover.to);
-    for (auto const& kept : kept_by_plugins(plan)) {
-        pair.session().console.warn(fmt::format("{} stay at {}", kept, handover.from.title()));
-    }
+    check_plugins(handover.from, plan, procedure);
     auto const messages = check_queues(handover, plan);
     if (!accepted.contains(k_broken_links_key)) {
         check_links(handover, plan, procedure);
     }
     auto const delay = Alterations(handover, plan, procedure).check();
     procedure.question =
-        fmt::format("disconnect the clients of {}, and move about {} to {}{}{}", handover.from.title(),
+        fmt::format("disconnect the clients of {}, and move about {} to {}{}", handover.from.title(),
                     base::counted(messages, "message"), handover.to.title(),
                     delay == base::milliseconds{}
                         ? ""
-                        : fmt::format(", where delays of up to {} start again", base::format_duration(delay)),
-                    delayed_messages_left(handover.from, record));
+                        : fmt::format(", where delays of up to {} start again", base::format_duration(delay)));
     procedure.harms = harms_of_fence(handover.from, scope);
 }
 

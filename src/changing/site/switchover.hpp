@@ -9,6 +9,7 @@ namespace rmqha::site {
 // Keys of --accept, besides the gaps of coverage.
 inline constexpr char const* k_foreign_links_key = "links";
 inline constexpr char const* k_broken_links_key = "broken-links";
+inline constexpr char const* k_retained_key = "retained-messages";
 inline constexpr char const* k_unfenced_key = "unfenced-clients";
 
 struct SwitchOptions {

@@ -51,6 +51,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "queue-type",
                                                                        "replace",
                                                                        "replication",
+                                                                       "retained-messages",
                                                                        "route",
                                                                        "routing-key",
                                                                        "same-queue",

@@ -19,7 +19,8 @@ from lab.witness import Vhost, quoted
 from system.sites import line
 
 VHOST = USER = PASSWORD = "shop"
-PLUGINS = ["rabbitmq_federation", "rabbitmq_federation_management", "rabbitmq_consistent_hash_exchange"]
+PLUGINS = ["rabbitmq_federation", "rabbitmq_federation_management", "rabbitmq_consistent_hash_exchange",
+           "rabbitmq_recent_history_exchange"]
 FOR_CELERY = "deprecated_features.permit.transient_nonexcl_queues = true\ndeprecated_features.permit.global_qos = true"
 
 

@@ -29,6 +29,14 @@ class TestGate:
         scene.site("switch --yes --accept delay-queue")
         assert scene.numbers(scene.west, "later") == [1]
 
+    def test_what_an_exchange_retains_does_not_stay_behind_unasked(self, scene):
+        scene.east.api("PUT", f"exchanges/{VHOST}/prices", {"type": "x-recent-history", "durable": True})
+        scene.set_up()
+        scene.publish("", [1], exchange="prices")
+        assert_refused_in_time(scene, "retained-messages")
+        scene.site("switch --yes --accept retained-messages")
+        scene.assert_fenced(scene.east)
+
     def test_a_queue_with_consumers_is_no_delay_queue(self, scene):
         scene.declare("work", {**TO_MAIL, "x-message-ttl": DAY})
         scene.set_up()
