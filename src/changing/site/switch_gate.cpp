@@ -178,7 +178,7 @@ private:
     base::milliseconds check(QueueCoverage const& queue)
     {
         auto const title = queue_title(queue.vhost, queue.name);
-        auto const state = m_handover.from.queue_state(queue.vhost, queue.name).value_or(amqp::QueueState{});
+        auto const state = state_of(queue);
         bool const may_delay = queue.behavior.dead_letter_exchange && state.consumers == 0 && state.messages > 0;
         auto const traits =
             may_delay || !m_keeps_user_ids || m_has_amqp10 ? traits_of(queue, state.messages) : MessageTraits{};
@@ -200,6 +200,19 @@ private:
                  "Switch when it is empty."});
         }
         return delay;
+    }
+
+    /// Asking a queue over AMQP starts its x-expires again.
+    amqp::QueueState state_of(QueueCoverage const& queue) const
+    {
+        auto const& readings = m_plan.active.vhosts.at(queue.vhost).readings;
+        if (m_handover.options.is_preview && queue.behavior.expires && readings.contains(queue.name)) {
+            auto const& reading = readings.at(queue.name);
+            return {.name = queue.name,
+                    .messages = static_cast<std::uint32_t>(reading.ready),
+                    .consumers = reading.unacknowledged > 0 ? 1U : 0U};
+        }
+        return m_handover.from.queue_state(queue.vhost, queue.name).value_or(amqp::QueueState{});
     }
 
     MessageTraits traits_of(QueueCoverage const& queue, std::uint64_t ready) const
