@@ -148,7 +148,7 @@ The applications' queues are declared on one node of the standby; *queue rebalan
 *--accept* _KEY_
 	@help. _lost-data_ gives up the copies after the finding SITE-DATA-LOST. _standby-in-use_ takes a cluster as the
 	standby although it holds messages, or is the only one that admits some user. _only-copies_ deletes copies that may have no
-	original, such as those of a deleted vhost. _backlog_, and the keys under "What is not covered", allow messages without a copy.
+	original and cannot be kept, such as those of a deleted vhost. _backlog_, and the keys under "What is not covered", allow messages without a copy.
 
 ## status
 

@@ -10,6 +10,7 @@
 #include "site/findings.hpp"
 #include "site/removal.hpp"
 #include "site/setup.hpp"
+#include "site/setup_steps.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -17,7 +17,6 @@ struct Plan {
     std::map<std::string, std::string> passwords{}; ///< of the link users, by vhost
     std::vector<LinkChange> links{};
     Unbound unbound{};
-    std::set<QueueKey> kept{};                 ///< unbound links whose copies have been kept
     std::vector<Permission> revoked{};         ///< at the standby
     std::vector<std::string> drift{};          ///< the objects that are not as they should be, without orphaned buffers
     std::vector<std::string> foreign_links{};  ///< the active site's own shovels and upstreams, which are not copied
@@ -28,7 +27,7 @@ struct Plan {
     std::vector<topology::Difference> link_losses{}; ///< of the sites' own federation links; set by plan_setup()
     bool changes_record = false;                     ///< this and the next two are set by plan_setup()
     bool replaces_standby = false;
-    bool gives_up_copies = false; ///< those of unbound links
+    bool may_give_up_copies = false; ///< those of unbound links that do not drain
 
     bool empty() const { return definitions.compared.empty() && links.empty() && revoked.empty() && !changes_record; }
     std::string const& site_name(Slot slot) const { return slot == record.active ? active.name : standby.name; }

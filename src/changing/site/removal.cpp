@@ -2,6 +2,7 @@
 
 #include "output/console.hpp"
 #include "site/lock.hpp"
+#include "site/setup_steps.hpp"
 
 namespace rmqha::site {
 

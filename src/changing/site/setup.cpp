@@ -3,20 +3,14 @@
 #include "base/random.hpp"
 #include "flow/link_backlog.hpp"
 #include "management/problem.hpp"
-#include "output/console.hpp"
 #include "policy/pattern.hpp"
 #include "session/identity.hpp"
 #include "setup/counts.hpp"
 #include "site/cautions.hpp"
-#include "site/expiring.hpp"
 #include "site/fence.hpp"
-#include "site/lock.hpp"
 #include "site/probe.hpp"
-#include "site/sync_report.hpp"
-#include "topology/message_count.hpp"
 
 #include <algorithm>
-#include <ranges>
 
 namespace rmqha::site {
 namespace {
@@ -175,12 +169,6 @@ void add_live_obstacles(Pair& pair, Plan& plan, SetupOptions const& options)
     }
 }
 
-/// Also while it is being switched off.
-bool involves_extra_bcc(Pair const& pair, Record const& wanted)
-{
-    return !wanted.extra_bcc_pattern.empty() || (pair.has_record() && !pair.record().extra_bcc_pattern.empty());
-}
-
 void add_host_obstacles(Pair& pair, Plan& plan, HostsOf const& hosts_of)
 {
     for (auto* const site : {&pair.active(), &pair.standby()}) {
@@ -192,106 +180,19 @@ void add_host_obstacles(Pair& pair, Plan& plan, HostsOf const& hosts_of)
     }
 }
 
-/// The active site comes last: until its taps are gone, it copies a message twice.
-void apply_extra_bcc(Pair& pair, Plan const& plan, std::set<std::string> const& vhosts, HostsOf const& hosts_of)
-{
-    bool const is_new = std::ranges::count(plan.links, Stage::mark, &LinkChange::stage) > 0;
-    for (auto const& [site, facts, other] : {std::tuple(&pair.standby(), &plan.standby, &plan.active),
-                                             std::tuple(&pair.active(), &plan.active, &plan.standby)}) {
-        ExtraBcc option(*site, hosts_of);
-        if (is_new) {
-            option.try_out(*plan.record.vhosts.begin());
-        }
-        for (auto const& vhost : vhosts) {
-            ExtraBcc::Targets targets{
-                vhost, {}, "federation: " + link_exchange(pair.slot_of(*site), ""), " -> " + other->cluster_name};
-            for (auto const& queue : plan.queues) {
-                if (queue.vhost == vhost && queue.uses_extra_bcc) {
-                    targets.queues.push_back(queue.name);
-                }
-            }
-            if (facts->vhosts.contains(vhost)) {
-                option.set(targets);
-            }
-        }
-    }
-}
-
-/// The changes that are left, for the queues that were planned. Only queues that the user was asked about are deleted,
-/// and no link that is unbound.
-std::vector<LinkChange> remaining_links(Pair& pair, Plan& plan, Record const& inspected)
-{
-    plan.active = inspect(pair.active(), inspected);
-    plan.standby = inspect(pair.standby(), inspected);
-    if (!plan.gives_up_copies) {
-        auto found = unbound_links(plan.active, plan.standby, plan.record);
-        std::erase_if(found, [&](auto const& one) { return plan.kept.contains(one.first); });
-        plan.unbound = mark_unbound(pair, found);
-    }
-    auto changes = plan_links(plan.link_question());
-    std::erase_if(changes, [&](LinkChange const& change) {
-        return (change.deletes_link() && plan.unbound.contains({change.vhost, change.queue})) ||
-               (change.deletes_queue() && std::ranges::count(plan.links, change.title, &LinkChange::title) == 0);
-    });
-    return changes;
-}
-
-void complete_links(Pair& pair, Plan& plan, Record const& inspected)
-{
-    constexpr int k_passes = 3;
-    for (int pass = 0;; ++pass) {
-        auto const changes = remaining_links(pair, plan, inspected);
-        if (changes.empty()) {
-            break;
-        }
-        if (pass == k_passes) {
-            throw Error(ExitCode::partial,
-                        fmt::format("site \"{}\": {} is not as planned", plan.site_name(changes.front().slot),
-                                    changes.front().title),
-                        "Something else may be changing it. Run the same command again.");
-        }
-        apply_links(pair, changes);
-    }
-}
-
-void keep_unbound_copies(Pair& pair, Plan& plan)
-{
-    auto const release = [&](QueueKey const& /*queue*/) {
-        close_trimmers(pair.standby());
-        return std::uint64_t{0};
-    };
-    auto const marked = plan.unbound;
-    keep_only_copies(pair, plan.unbound, {plan.active, std::chrono::seconds(40), release});
-    plan.kept.insert_range(marked | std::views::keys |
-                           std::views::filter([&](auto const& key) { return !plan.unbound.contains(key); }));
-}
-
-void require_kept(Pair& pair, Plan const& plan)
-{
-    if (!plan.unbound.empty()) {
-        auto const& [vhost, queue] = plan.unbound.begin()->first;
-        throw Error(ExitCode::partial,
-                    queue_title(vhost, queue) +
-                        ": its link does not drain, and may hold the only copies of some messages",
-                    fmt::format("`{}` shows why. To give them up, add --accept {}.", pair.command("status"),
-                                k_only_copies_key));
-    }
-}
-
 /// Those that are not kept need --accept.
 void add_only_copies(Pair& pair, Plan& plan, SetupOptions const& options)
 {
-    if (options.accepted.contains(k_only_copies_key)) {
-        plan.unbound.clear();
-        plan.gives_up_copies = true;
-        return;
-    }
+    plan.may_give_up_copies = options.accepted.contains(k_only_copies_key);
     if (pair.is_member(pair.standby())) {
         for (auto const& [queue, routes] : read_unbound(pair.standby(), plan.record.epoch)) {
             if (plan.record.vhosts.contains(queue.first)) {
                 plan.unbound[queue].insert_range(routes);
             }
         }
+    }
+    if (plan.may_give_up_copies) {
+        return;
     }
     Deletions deletions{.sites = plan.link_question().sites, .links = plan.links, .kept = plan.unbound};
     for (auto const& change : plan.definitions.compared.plan.changes) {
@@ -307,22 +208,6 @@ void add_only_copies(Pair& pair, Plan& plan, SetupOptions const& options)
         if (change.deletes_queue() && plan.unbound.contains({change.vhost, change.queue})) {
             change.messages = 0;
         }
-    }
-}
-
-/// A link that was connected under an earlier cluster name keeps its old buffer until it restarts.
-void restart_renamed_links(Pair& pair, Plan const& plan)
-{
-    std::set<std::pair<Slot, std::string>> places;
-    for (auto const& change : plan.links) {
-        if (change.is_orphan && !plan.replaces_standby) {
-            places.emplace(other_slot(change.slot), change.vhost);
-        }
-    }
-    for (auto const& [slot, vhost] : places) {
-        (slot == plan.record.active ? pair.active() : pair.standby())
-            .send({.method = "DELETE", .path = management::path_of(management::path::k_policies, vhost, k_link_policy)},
-                  "policy of the links");
     }
 }
 
@@ -350,15 +235,9 @@ void require_no_late_messages(Pair& pair, SiteFacts const& active)
     }
 }
 
-void apply_links(Pair& pair, std::span<LinkChange const> changes)
+bool involves_extra_bcc(Pair const& pair, Record const& wanted)
 {
-    auto& console = pair.session().console;
-    std::size_t done = 0;
-    for (auto const& change : changes) {
-        console.progress(fmt::format("links: {} of {} changes", done++, changes.size()));
-        apply_link_change(change.slot == pair.slot_of(pair.active()) ? pair.active() : pair.standby(), change);
-    }
-    console.clear_progress();
+    return !wanted.extra_bcc_pattern.empty() || (pair.has_record() && !pair.record().extra_bcc_pattern.empty());
 }
 
 void check(SetupOptions const& options)
@@ -403,59 +282,6 @@ Plan plan_setup(Pair& pair, SetupOptions const& options)
         add_host_obstacles(pair, plan, options.hosts_of);
     }
     return plan;
-}
-
-void apply_setup(Pair& pair, Plan plan, HostsOf const& hosts_of)
-{
-
-    auto const locks = lock_changes(pair, {&pair.active(), &pair.standby()});
-    auto inspected = plan.record; // with the vhosts that are no longer covered
-    if (pair.has_record()) {
-        inspected.vhosts.insert(pair.record().vhosts.begin(), pair.record().vhosts.end());
-    }
-    fence(pair.standby(), fence_scope(plan.record, plan.record.standby(), plan.standby.user));
-    apply_definitions(pair.standby(), plan.standby, plan.definitions);
-    if (!pair.is_member(pair.standby())) { // from here on, `site remove` has something to undo
-        pair.write(plan.record);
-    }
-    if (plan.gives_up_copies) {
-        write_unbound(pair.standby(), plan.record.epoch, {});
-    }
-    store_expiring(pair.standby(), plan);
-    if (!plan.unbound.empty()) {
-        plan.unbound = mark_unbound(pair, plan.unbound);
-        keep_unbound_copies(pair, plan);
-    }
-    restart_renamed_links(pair, plan);
-    if (involves_extra_bcc(pair, plan.record)) {
-        if (auto record = pair.record(); !plan.record.extra_bcc_pattern.empty() && plan.changes_record) { // likewise
-            record.extra_bcc_pattern = plan.record.extra_bcc_pattern;
-            pair.write(record);
-        }
-        auto const changes = remaining_links(pair, plan, inspected);
-        auto const rest = std::ranges::upper_bound(changes, Stage::tap, {}, &LinkChange::stage);
-        apply_links(pair, {changes.begin(), rest});
-        apply_extra_bcc(pair, plan, inspected.vhosts, hosts_of);
-        apply_links(pair, {rest, changes.end()});
-    }
-    if (!plan.empty() || !plan.unbound.empty()) {
-        complete_links(pair, plan, inspected);
-    }
-    if (!plan.unbound.empty()) {
-        keep_unbound_copies(pair, plan);
-        require_kept(pair, plan);
-        complete_links(pair, plan, inspected);
-    }
-    if (!plan.kept.empty()) {
-        pause(pair.session(), topology::k_tick_time); // until the copy queues report that they are shorter
-    }
-    if (plan.changes_record) {
-        plan.record.revision = pair.record().revision;
-        pair.write(plan.record);
-    }
-    write_sync_report(pair.standby(), {plan.record.epoch, plan.time});
-    require_links({pair.active(), pair.standby(), plan.record.active}, plan.queues);
-    require_links({pair.standby(), pair.active(), plan.record.standby()}, plan.queues);
 }
 
 } // namespace rmqha::site

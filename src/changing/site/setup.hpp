@@ -4,8 +4,6 @@
 #include "site/pair.hpp"
 #include "site/plan.hpp"
 
-#include <span>
-
 namespace rmqha::site {
 
 // Keys of --accept.
@@ -29,15 +27,13 @@ void check(SetupOptions const& options);
 /// Looks at both sites, and changes nothing. Throws Error if one does not answer, or a switch is under way.
 Plan plan_setup(Pair& pair, SetupOptions const& options);
 
-/// Returns once nothing is left to do, and probes have passed in both directions. It can be repeated after an
-/// interruption. Throws Error.
-void apply_setup(Pair& pair, Plan plan, HostsOf const& hosts_of);
+/// Also while it is being switched off.
+bool involves_extra_bcc(Pair const& pair, Record const& wanted);
 
-// Shared with the removal of a pair. All throw Error.
+// Shared with the removal of a pair. Both throw Error.
 
 void require_no_switch(Pair& pair);
 /// After a disaster, the copies at the active site are late messages of the lost one.
 void require_no_late_messages(Pair& pair, SiteFacts const& active);
-void apply_links(Pair& pair, std::span<LinkChange const> changes);
 
 } // namespace rmqha::site

@@ -169,13 +169,14 @@ class TestLinks:
         scene.rmqha(remedy["remedy"].partition("rmqha ")[2].replace("QUEUE", "rest"))
         assert scene.numbers(scene.east, "rest") == [0, 1, 2]
 
-    def test_a_setup_keeps_what_a_deleted_binding_has_swallowed(self, scene):
+    @pytest.mark.parametrize("words", [(), ("--accept", "only-copies")])
+    def test_a_setup_keeps_what_a_deleted_binding_has_swallowed(self, scene, words):
         scene.east.api("POST", f"bindings/{VHOST}/e/shop/q/mail", {"routing_key": "letters"})
         scene.set_up()
         scene.east.api("DELETE", f"bindings/{VHOST}/e/shop/q/mail/mail")
         scene.publish("letters", [9])
         scene.publish("mail", range(5))
-        scene.set_up()
+        scene.set_up(*words)
         assert scene.kept(scene.west, "rmqha.site.unrouted.mail") == list(range(5))
 
     def test_run_does_not_keep_what_came_before_the_binding_went(self, scene):
