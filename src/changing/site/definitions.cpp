@@ -252,13 +252,13 @@ std::vector<std::string> lasting_differences(DefinitionPlan const& plan, Definit
 
 std::vector<std::string> leave_out(DefinitionPlan& plan, SiteFacts const& standby, ChangeFilter const& is_left_out)
 {
-    auto const whole = std::move(plan.compared);
-    auto wanted = whole.desired;
+    auto const& full = plan.compared;
+    auto wanted = full.desired;
     std::vector<std::string> titles;
     std::set<setup::Identity> left_out;
     std::set<setup::Identity> missing;
     std::map<setup::Identity, setup::Object> kept;
-    for (auto const& change : whole.plan.changes) { // bindings come after their ends
+    for (auto const& change : full.plan.changes) { // bindings come after their ends
         auto const& id = subject(change);
         if (is_left_out.object(change) ||
             std::ranges::any_of(setup::needs_of(id), [&](auto const& end) { return missing.contains(end); })) {
@@ -285,7 +285,7 @@ std::vector<std::string> leave_out(DefinitionPlan& plan, SiteFacts const& standb
     std::erase_if(wanted.objects, [&](setup::Object const& one) { return left_out.contains(one.id); });
     wanted.objects.append_range(kept | std::views::values);
     std::ranges::sort(wanted.objects, {}, &setup::Object::id);
-    for (auto const& change : whole.policies.changes) {
+    for (auto const& change : full.policies.changes) {
         if (is_left_out.policy(change)) {
             auto const& one = policy::subject(change);
             titles.push_back(policy::title_of(one));
@@ -296,15 +296,16 @@ std::vector<std::string> leave_out(DefinitionPlan& plan, SiteFacts const& standb
             }
         }
     }
-    plan.compared = setup::compare_setups(std::move(wanted), standby.state, plan.options);
-    plan.compared.inspected_vhosts = whole.inspected_vhosts;
+    auto rest = setup::compare_setups(std::move(wanted), standby.state, plan.options);
+    rest.inspected_vhosts = full.inspected_vhosts;
     std::map<setup::Identity, topology::Count> counts;
-    for (auto const& change : whole.plan.changes) {
+    for (auto const& change : full.plan.changes) {
         counts.emplace(subject(change), change.messages);
     }
-    for (auto& change : plan.compared.plan.changes) {
+    for (auto& change : rest.plan.changes) {
         change.messages = counts[subject(change)];
     }
+    plan.compared = std::move(rest);
     return titles;
 }
 

@@ -218,7 +218,7 @@ Drain::Pass Drain::pass(std::vector<Route> const& routes)
                 move(route);
             }
         } catch (base::Error const& error) { // one queue does not hold up the others
-            if (error.code() == base::ExitCode::unavailable || error.code() == base::ExitCode::timeout) {
+            if (is_site_failure(error)) {
                 throw;
             }
             result.obstacle =
@@ -282,7 +282,7 @@ void await_empty(std::vector<Place> const& places, Emptying emptying)
     bool has_withheld = false;
     for (Countdown countdown(session.clock);; pause(session, k_poll_interval)) {
         for (auto const& [site, vhost, queue] : open) {
-            if (has_withheld || site->queue_state(vhost, queue).value_or(amqp::QueueState{}).messages > 0) {
+            if (has_withheld || site->ready_in(vhost, queue) > 0) {
                 countdown.saw_work();
                 if (emptying == Emptying::purge) {
                     site->send({.method = "DELETE",

@@ -29,8 +29,7 @@ public:
     Drain(Site& source, Site& target, std::set<std::string> accepted);
 
     /// From now on, a message stays if it would lose properties, and so do those behind it. Delays are the caller's to
-    /// judge:
-    /// behind a fence, every queue with a TTL looks like a delay queue.
+    /// judge: behind a fence, every queue with a TTL looks like a delay queue.
     void keep_intact();
 
     /// One pass over one queue. Throws Error(partial) if a message stays that should have moved.

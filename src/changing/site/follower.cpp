@@ -26,11 +26,6 @@ bool are_equal(setup::Desired const& one, setup::Desired const& other)
            policy::changes_between(one.policies.policies, other.policies.policies).empty();
 }
 
-bool is_site_failure(base::Error const& error)
-{
-    return error.code() == base::ExitCode::unavailable || error.code() == base::ExitCode::timeout;
-}
-
 SiteFacts read_definitions(Site& site)
 {
     return {.name = site.name(), .user = site.user(), .state = setup::get_setup(site.api())};
@@ -96,19 +91,10 @@ void Follower::attempt(std::function<void()> const& work)
     }
 }
 
-/// A lock is lost with its connection, and a switch may have begun since.
-void Follower::require_same_decision()
-{
-    auto const stored = read_record(m_pair.standby());
-    if (!stored || is_newer(stored->record, m_pair.record())) {
-        throw base::Error(base::ExitCode::unavailable, "another rmqha site command has changed the sites");
-    }
-}
-
 void Follower::write(Record const& record)
 {
     if (record_json({record}) != record_json({m_pair.record()})) {
-        require_same_decision();
+        require_same_decision(m_pair, m_pair.standby());
         m_pair.write(record);
     }
 }
@@ -123,7 +109,7 @@ void Follower::carry_access(SiteFacts const& active)
 
     auto const standby = read_definitions(m_pair.standby());
     auto const plan = plan_access({active, standby, record, &record});
-    require_same_decision();
+    require_same_decision(m_pair, m_pair.standby());
     apply_definitions(m_pair.standby(), standby, plan);
     note_carried(m_pair, plan.compared);
     record = m_pair.record();
@@ -142,8 +128,7 @@ bool Follower::is_empty(SiteFacts const& standby, std::string const& vhost)
             m_hooks.release({vhost, original});
         }
         return queue.name == k_anchor ||
-               (total_of(facts.readings, queue.name) == 0U &&
-                m_pair.standby().queue_state(vhost, queue.name).value_or(amqp::QueueState{}).messages == 0);
+               (total_of(facts.readings, queue.name) == 0U && m_pair.standby().ready_in(vhost, queue.name) == 0);
     });
 }
 
@@ -240,9 +225,8 @@ void Follower::carry_definitions(Plan& plan)
     auto& definitions = plan.definitions;
     setup::count_deletions(standby.session(), standby.api(), definitions.compared.plan, plan.standby.state.version);
     definitions.options.within_counts = true;
-    auto const whole = plan;
-    m_pending.append_range(leave_out(definitions, plan.standby, risky_definitions(whole)));
-    require_same_decision();
+    m_pending.append_range(leave_out(definitions, plan.standby, risky_definitions(plan)));
+    require_same_decision(m_pair, m_pair.standby());
     apply_definitions(standby, plan.standby, definitions);
     note_carried(m_pair, definitions.compared);
 }
@@ -286,7 +270,7 @@ void Follower::note_new_taps(Plan const& plan, std::vector<LinkChange> const& ma
         std::uint64_t backlog = 0;
         if (!has_inlet(*before.model, queue)) {
             auto const reading = before.readings.find(queue);
-            backlog = m_pair.active().queue_state(vhost, queue).value_or(amqp::QueueState{}).messages +
+            backlog = m_pair.active().ready_in(vhost, queue) +
                       (reading == before.readings.end() ? 0 : reading->second.total - reading->second.ready);
         }
         m_hooks.note_new_tap({vhost, queue}, backlog);

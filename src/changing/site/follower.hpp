@@ -38,7 +38,6 @@ private:
     void make_links(Plan const& plan, std::vector<LinkChange> const& changes);
     void note_new_taps(Plan const& plan, std::vector<LinkChange> const& made);
     void attempt(std::function<void()> const& work);
-    void require_same_decision();
     void write(Record const& record);
 
     Pair& m_pair;

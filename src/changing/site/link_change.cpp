@@ -17,7 +17,7 @@ void change_binding(Site& site, LinkChange const& change, topology::Binding cons
     }
     if (!arguments) {
         throw base::Error(base::ExitCode::partial,
-                          fmt::format("{}: cannot tell the types of its arguments", change.title),
+                          fmt::format("{}: cannot determine the types of its arguments", change.title),
                           "Leave the queue out with --queues.");
     }
     amqp::BindingSpec const spec{binding.source, binding.destination.name, binding.routing_key, *arguments};

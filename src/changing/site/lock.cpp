@@ -67,4 +67,12 @@ std::vector<std::unique_ptr<session::Lock>> lock_changes(Pair& pair, std::vector
     return locks;
 }
 
+void require_same_decision(Pair& pair, Site& member)
+{
+    auto const stored = read_record(member);
+    if (!stored || is_newer(stored->record, pair.record())) {
+        throw base::Error(base::ExitCode::unavailable, "another rmqha site command has changed the sites");
+    }
+}
+
 } // namespace rmqha::site

@@ -15,4 +15,8 @@ class Pair;
 /// changed.
 std::vector<std::unique_ptr<session::Lock>> lock_changes(Pair& pair, std::vector<Site*> const& sites);
 
+/// A lock is lost with its connection. Throws Error(unavailable) if the record at this member has been replaced or
+/// removed since the pair read it.
+void require_same_decision(Pair& pair, Site& member);
+
 } // namespace rmqha::site

@@ -19,9 +19,8 @@ Outcome run(Pair& pair, Procedure const& procedure)
     for (auto const& step : procedure.steps) {
         session.console.note(fmt::format("step {} of {}: {}", ++number, procedure.steps.size(), step.text));
         try {
-            auto const stored = pair.is_member(pair.active()) ? read_record(pair.active()) : std::nullopt;
-            if (stored && is_newer(stored->record, pair.record())) { // a lock is lost with its connection
-                throw base::Error(base::ExitCode::unavailable, "another rmqha site command has changed the sites");
+            if (pair.is_member(pair.active())) {
+                require_same_decision(pair, pair.active());
             }
             journal.record(step.name, "", session.clock, [&] { step.work(outcome); });
         } catch (base::Error const& error) {

@@ -41,11 +41,6 @@ std::vector<Route> undelivered_routes(SiteFacts const& site)
     return routes;
 }
 
-std::uint64_t length_of(Site& site, Route const& route)
-{
-    return site.queue_state(route.vhost, route.from).value_or(amqp::QueueState{}).messages;
-}
-
 void delete_emptied(Site& site, std::vector<Route> const& routes)
 {
     for (auto const& route : routes) {
@@ -133,7 +128,7 @@ void set_delivered_aside(Pair& pair, std::set<std::string> const& accepted, Outc
                        (death != nullptr && death->reason == "expired" &&
                         receipts.remove(receipt_of(death->queue, death->routing_keys.front(), delivery)));
             };
-            if (route.vhost == vhost && receipts.size() > 0 && length_of(lost, route) > 0) {
+            if (route.vhost == vhost && receipts.size() > 0 && lost.ready_in(vhost, route.from) > 0) {
                 drain.move({vhost, route.from, set_aside_queue(route.to), true, transfer::Selection::by(has_receipt)});
             }
         }
@@ -268,7 +263,7 @@ std::uint64_t count_undelivered(Pair& pair)
                 base::fail(base::ExitCode::partial, "{}: {} does not report its length", site->title(),
                            queue_title(route.vhost, route.from));
             }
-            messages += length_of(*site, route);
+            messages += site->ready_in(route.vhost, route.from);
         }
     }
     return messages;

@@ -155,6 +155,11 @@ std::optional<std::string> Site::read_parameter(std::string const& name)
     return base::json_text(*value);
 }
 
+std::uint64_t Site::ready_in(std::string const& vhost, std::string const& queue)
+{
+    return queue_state(vhost, queue).value_or(amqp::QueueState{}).messages;
+}
+
 std::optional<std::string> Site::parameter(std::string const& name)
 {
     constexpr int k_most_tries = 3; // another host may replace the parts meanwhile
@@ -208,6 +213,11 @@ void Site::delete_parameter(std::string const& name)
 {
     send({.method = "DELETE", .path = parameter_path(name), .repeatable = true},
          fmt::format("global parameter \"{}\"", name));
+}
+
+bool is_site_failure(base::Error const& error)
+{
+    return error.code() == base::ExitCode::unavailable || error.code() == base::ExitCode::timeout;
 }
 
 void pause(session::Session& session, base::Duration time)

@@ -51,6 +51,9 @@ public:
     /// Nothing if there is no such queue. A quorum queue that cannot answer reports no messages and no consumers.
     std::optional<amqp::QueueState> queue_state(std::string const& vhost, std::string const& queue);
 
+    /// 0 if there is no such queue.
+    std::uint64_t ready_in(std::string const& vhost, std::string const& queue);
+
     /// A global parameter of any size as JSON text; nothing if it is not set. Read it before it is set, or
     /// its old parts stay behind: see parameter_parts.hpp.
     std::optional<std::string> parameter(std::string const& name);
@@ -74,6 +77,9 @@ private:
     std::map<std::string, std::unique_ptr<Vhost>> m_vhosts;
     std::map<std::string, std::vector<std::string>> m_parts; ///< of each parameter, as last seen
 };
+
+/// Whether a site does not answer, as opposed to refusing one request.
+bool is_site_failure(base::Error const& error);
 
 /// Waits before the next poll. Throws Interrupted, and Error(timeout) once a --deadline has passed.
 void pause(session::Session& session, base::Duration time);

@@ -102,8 +102,7 @@ private:
             auto& readings = m_active.vhosts.at(queue.vhost).readings;
             if (auto const one = readings.find(queue.name);
                 queue.movable && one != readings.end() && !one->second.is_current && one->second.total == 0) {
-                one->second.total = one->second.ready =
-                    m_pair.active().queue_state(queue.vhost, queue.name).value_or(amqp::QueueState{}).messages;
+                one->second.total = one->second.ready = m_pair.active().ready_in(queue.vhost, queue.name);
             }
         }
     }

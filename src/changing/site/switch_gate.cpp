@@ -46,13 +46,14 @@ void require_no_alarm(Site& site)
 }
 
 /// The switch waits for messages that are due soon.
-void require_due(Handover const& handover, QueueCoverage const& queue, std::uint64_t withheld)
+void require_due(Handover const& handover, QueueCoverage const& queue, std::uint64_t withheld,
+                 Statistics const& statistics)
 {
     constexpr auto k_soon = std::chrono::minutes(1);
     auto const soon =
         std::chrono::floor<base::milliseconds>(handover.from.session().clock.wall() + k_soon).time_since_epoch();
     if (!handover.options.accepted.contains(transfer::Scan::k_unreadable_key) &&
-        get_statistics(handover.from, queue.vhost)[queue.name].last_due > static_cast<std::uint64_t>(soon.count())) {
+        statistics.last_due > static_cast<std::uint64_t>(soon.count())) {
         refuse(fmt::format("{} has {}, and not all are due within a minute", queue_title(queue.vhost, queue.name),
                            base::counted(withheld, "scheduled or delayed message")),
                fmt::format("They cannot be moved before they are due. To leave them at {}, add --accept {}.",
@@ -74,6 +75,7 @@ std::uint64_t check_queues(Handover const& handover, Plan const& plan)
         }
     }
     std::uint64_t messages = 0;
+    std::map<std::string, std::map<std::string, Statistics>> statistics; // by vhost
     for (auto const& queue : queues_to_move(plan.active, plan.standby, plan.record)) {
         auto const& readings = plan.active.vhosts.at(queue.vhost).readings;
         auto const total = total_of(readings, queue.name);
@@ -81,7 +83,10 @@ std::uint64_t check_queues(Handover const& handover, Plan const& plan)
         if (queue.movable) {
             messages += total.value_or(0);
             if (auto const withheld = total ? readings.at(queue.name).withheld() : 0; withheld > 0) {
-                require_due(handover, queue, withheld);
+                if (!statistics.contains(queue.vhost)) {
+                    statistics[queue.vhost] = get_statistics(handover.from, queue.vhost);
+                }
+                require_due(handover, queue, withheld, statistics[queue.vhost][queue.name]);
             }
         } else if (strands_messages(queue, total) && !handover.options.accepted.contains(key)) {
             refuse(
@@ -99,7 +104,7 @@ void check_links(Handover const& handover, Plan const& plan, Procedure& procedur
     bool const has_backlog =
         std::ranges::any_of(buffers_of(handover.from, plan.active, plan.standby), [&](Place const& buffer) {
             return total_of(plan.active.vhosts.at(buffer.vhost).readings, buffer.queue) != 0U ||
-                   handover.from.queue_state(buffer.vhost, buffer.queue).value_or(amqp::QueueState{}).messages > 0;
+                   handover.from.ready_in(buffer.vhost, buffer.queue) > 0;
         });
     auto const end = session.clock.now() + std::chrono::seconds(10);
     std::optional<topology::Obstacle> broken;
@@ -133,7 +138,7 @@ MessageTraits traits_in(Site& site, QueueKey const& queue)
 {
     constexpr std::uint64_t k_most_read = 100'000;
     MessageTraits traits;
-    if (site.queue_state(queue.first, queue.second).value_or(amqp::QueueState{}).messages > 0) {
+    if (site.ready_in(queue.first, queue.second) > 0) {
         transfer::Scan scan(site.session(queue.first),
                             {.queue = queue.second, .command = site.command(), .count = k_most_read});
         if (scan.obstacles().empty()) {

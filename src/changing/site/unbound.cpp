@@ -212,8 +212,7 @@ std::vector<topology::Obstacle> only_copy_obstacles(Pair& pair, Deletions const&
     auto const consider = [&](Slot slot, QueueKey const& queue) {
         auto& site = slot == active ? pair.active() : pair.standby();
         auto const listed = total_of(deletions.sites.at(slot)->vhosts.at(queue.first).readings, queue.second);
-        auto const messages = std::max<std::uint64_t>(
-            listed.value_or(0), site.queue_state(queue.first, queue.second).value_or(amqp::QueueState{}).messages);
+        auto const messages = std::max<std::uint64_t>(listed.value_or(0), site.ready_in(queue.first, queue.second));
         bool const has_vhost =
             deletions.sites.at(active) != nullptr && deletions.sites.at(active)->vhosts.contains(queue.first);
         if (messages > 0 || !listed) {
