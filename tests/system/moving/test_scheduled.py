@@ -87,5 +87,6 @@ def test_a_migration_takes_messages_with_a_delivery_time_along(scene):
     assert "not found" not in scene.rmqha(f"{IN_PLACE} --verify", 3).flat  # the new queue withholds it
     assert scene.numbers("jobs") == list(range(5))
     wait_until("it is due", lambda: scene.client.ready("jobs") == 1)
-    assert "header x-opt-delivery-time" in scene.first("jobs")[1]
+    _, fields, body = scene.first("jobs")
+    assert body == b"later" and "header x-opt-delivery-time" in fields
     assert scene.vhost.queue_types() == {"jobs": "quorum"}
