@@ -500,8 +500,8 @@ possible steps:
 
 *start*, *resume*, *restart*
 	The node is not running, is frozen, or only RabbitMQ is stopped. A restart also ends a partition;
-	changes made on that node alone are lost. With *--cluster*, the smaller side restarts, together with any node that
-	was started during the partition.
+	changes made on that node alone are lost. The largest side goes on. With *--cluster*, all other nodes stop, also any
+	that was started during the partition, and only then start again.
 
 *revive*
 	The node that you named is in maintenance: it is revived, and accepts clients again.

@@ -436,6 +436,27 @@ TEST_CASE("of a partition the smaller side joins the larger", "[recover]")
     CHECK(step.node == k_c);
 }
 
+TEST_CASE("the losing side of five nodes stops before any of it starts", "[recover]")
+{
+    auto facts = well_cluster();
+    Codes const two{"rabbit@d", "rabbit@e"};
+    Codes const three{k_a, k_b, k_c};
+    for (auto const& name : two) {
+        facts.nodes.insert(facts.nodes.begin(), facts.nodes.back())->name = name;
+    }
+    for (auto& node : facts.nodes) {
+        bool const loses = recover::contains(two, node.name);
+        node.members.append_range(two);
+        node.running = loses ? two : three;
+        node.partitioned_from = loses ? three : two;
+        node.partitioned = true;
+    }
+    auto const stopped = [&] { return procedure::nodes_stopped_by(decided<Step>(facts, k_cluster)); };
+    CHECK(stopped() == std::set(two.begin(), two.end()));
+    kill(facts, "rabbit@d"); // by a run that was interrupted
+    CHECK(stopped() == std::set<std::string>{"rabbit@e"});
+}
+
 TEST_CASE("nodes that do not see each other are waited for, unless they say that they are partitioned", "[recover]")
 {
     auto facts = well_cluster();

@@ -207,8 +207,8 @@ Decision step_for_member(Facts const& facts, std::string const& name, Tried cons
                              peers.front()->name, name)};
 }
 
-/// What can be done at once, else what to wait for, else what keeps it. Of the sides of a partition the smallest comes
-/// first, and joins the others. Lost nodes are left out, unless they are reached.
+/// What can be done at once, else what to wait for, else what keeps it. Of separate clusters the smallest comes first,
+/// and joins the others. Lost nodes are left out, unless they are reached.
 Decision step_for_each(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
     std::vector<Node const*> nodes;
@@ -274,11 +274,12 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
         }
     }
     auto decision = node.empty() ? step_for_each(facts, wanted, tried) : step_for_member(facts, node, tried);
+    auto const* const step = std::get_if<Step>(&decision);
+    if (step != nullptr ? step->code != "resume" : std::holds_alternative<Done>(decision)) {
+        decision = step_for_partition(facts, wanted, tried).value_or(decision);
+    }
     if (!std::holds_alternative<Done>(decision)) {
         return decision;
-    }
-    if (auto const partition = step_for_partition(facts, wanted, tried)) {
-        return *partition;
     }
     return !node.empty() && contains(facts.node(node).drained.known(), node) ? revive_step(node, tried) : decision;
 }

@@ -29,7 +29,7 @@ struct Wanted {
     /// neither dead nor lost.
     std::set<std::string> seen = {};
     std::map<std::string, std::string> node_options = {}; ///< for remedies: what makes a command ask each node alone
-    bool replace = false; ///< `node` begins anew, whatever its state
+    bool replace = false;                                 ///< `node` begins anew, whatever its state
 };
 
 /// What has been done about it so far.
@@ -71,9 +71,15 @@ Decision step_for_node(Facts const& facts, std::string const& node, Tried const&
 bool is_damaged(Node const& node, Tried const& tried);
 /// For a step that was tried.
 Stuck no_help(Node const& node, std::string const& reason);
-/// For nodes that see each other again after a partition, each side with its own metadata. Nothing: none reports one.
+bool see_each_other(Node const& one, Node const& other);
+/// Whether a node reports that the cluster has met again after a split, each side with its own metadata.
+bool is_partitioned(Facts const& facts);
+/// The one rule for that: the largest side goes on, and all other nodes stop before any of them starts again. One that
+/// started beside another loser could load the metadata from there. Nothing: no two nodes that serve are on different
+/// sides.
 std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wanted, Tried const& tried);
-/// A node that still reports a partition from nodes that were restarted to end it, and report none. Null: there is none.
+/// A node that still reports a partition from nodes that were restarted to end it, and report none. Null: there is
+/// none.
 Node const* stale_partition_reporter(Facts const& facts, Tried const& tried);
 /// For nodes that were given up, once the others need nothing more: they return empty, one by one.
 Decision step_for_returning(Facts const& facts, Wanted const& wanted, Tried const& tried);

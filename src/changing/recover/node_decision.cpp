@@ -64,8 +64,9 @@ std::string remedy_of(Facts const& facts, Node const& node, Tried const& tried)
     auto const remedy = fmt::format("Check its log: {}", node.places.log);
     return facts.serving(node.name).empty() || tried.emptied.contains(node.name)
                ? remedy
-               : fmt::format("{}\nIf its data is beyond repair, bring it back empty: rmqha failover recover {} --replace",
-                             remedy, node.name);
+               : fmt::format(
+                     "{}\nIf its data is beyond repair, bring it back empty: rmqha failover recover {} --replace",
+                     remedy, node.name);
 }
 
 std::string trouble_text(logs::Event const& trouble)
@@ -100,11 +101,12 @@ Decision join(Facts const& facts, Node const& node, Node const& peer, Tried cons
         return Stuck{peer.name, "runs as a separate cluster", "Recover that node: rmqha failover recover " + peer.name};
     }
     if (!node.places.next_data.empty()) {
-        return Stuck{node.name,
-                     fmt::format("runs as a separate cluster in {}, but its data should be in {}", node.places.data,
-                                 node.places.next_data),
-                     "If clients have used it, save their messages with rmqha queue dump. Then restart it, and try again:",
-                     {{node.name, Act::stop}, {node.name, Act::start}}};
+        return Stuck{
+            node.name,
+            fmt::format("runs as a separate cluster in {}, but its data should be in {}", node.places.data,
+                        node.places.next_data),
+            "If clients have used it, save their messages with rmqha queue dump. Then restart it, and try again:",
+            {{node.name, Act::stop}, {node.name, Act::start}}};
     }
     if (node.members.size() > 1) {
         return Stuck{node.name,
@@ -124,20 +126,9 @@ Decision among_peers(Facts const& facts, Node const& node, Tried const& tried)
         if (!contains(peer->members, node.name) || !contains(node.members, peer->name)) {
             return join(facts, node, *peer, tried);
         }
-        if (contains(peer->running, node.name) && contains(node.running, peer->name)) {
-            continue;
-        }
-        if (!node.partitioned && !peer->partitioned) {
+        if (!see_each_other(node, *peer) && !is_partitioned(facts)) {
             return Wait{node.name, fmt::format("{} and {} do not see each other yet", node.name, peer->name)};
         }
-        if (tried.contains("restart", node.name)) {
-            return no_help(node, "the cluster is partitioned");
-        }
-        return Step{.code = "restart",
-                    .node = node.name,
-                    .reason = fmt::format("the cluster is partitioned: it does not rejoin {}", peer->name),
-                    .loss = fmt::format("changes and messages made only on {} since then", node.name),
-                    .commands = {{node.name, Act::stop}, {node.name, Act::start}}};
     }
     return Done{};
 }
@@ -248,9 +239,8 @@ Stuck stuck_before_log(Facts const& facts, Node node, Tried const& tried)
         remedy.push_back(to_text(*node.supervision));
     }
     remedy.push_back(!node.last_words.empty() ? "Its last output:\n" + node.last_words
-                     : is_on_host(node)
-                         ? "Check its service: " + node.places.status_command
-                         : "Check its container: " + node.places.status_command);
+                     : is_on_host(node)       ? "Check its service: " + node.places.status_command
+                                              : "Check its container: " + node.places.status_command);
     return {node.name, trouble ? trouble_text(*trouble) : std::string("exited before it wrote to its log"),
             fmt::format("{}", fmt::join(remedy, "\n"))};
 }
@@ -261,9 +251,9 @@ Decision in_crash_loop(Facts const& facts, Node node, Tried const& tried)
     auto const supervision = node.supervision.value_or(runner::Supervision{});
     auto const* const what = is_on_host(node) ? "service" : "container";
     if (supervision.out_of_memory) {
-        return Stuck{node.name, fmt::format("its {} is killed again and again for lack of memory", what),
-                     fmt::format("Raise the {}'s memory limit, and try again. To see it: {}", what,
-                                 node.places.status_command)};
+        return Stuck{
+            node.name, fmt::format("its {} is killed again and again for lack of memory", what),
+            fmt::format("Raise the {}'s memory limit, and try again. To see it: {}", what, node.places.status_command)};
     }
     if (is_on_host(node) && (tried.outdated(node) || has_failed_before_log(node))) {
         return stuck_before_log(facts, node, tried);
@@ -377,7 +367,9 @@ Decision step_for_node(Facts const& facts, std::string const& name, Tried const&
         return *stuck;
     }
     if (!node.is_active() && node.supervision && !node.supervision->unmask.empty()) {
-        return Stuck{name, "its unit is masked", "If it should run, unmask it, and try again:",
+        return Stuck{name,
+                     "its unit is masked",
+                     "If it should run, unmask it, and try again:",
                      {{name, node.supervision->unmask}}};
     }
     if (is_on_host(node) && state.data == Data::unknown && state.membership == Membership::counted &&

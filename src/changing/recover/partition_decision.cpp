@@ -8,19 +8,41 @@
 namespace rmqha::recover {
 namespace {
 
-/// The nodes that this one reports a partition from, or that report one from it.
-std::set<std::string> opponents_of(Facts const& facts, Node const& node)
+using NodeSet = std::set<std::string>;
+
+/// The nodes on other sides than this one, also those that have stopped since.
+NodeSet opponents_of(Facts const& facts, Node const& node)
 {
-    std::set<std::string> names;
+    NodeSet names(std::from_range, node.partitioned_from);
     for (auto const* const other : facts.serving(node.name)) {
-        if (contains(node.partitioned_from, other->name) || contains(other->partitioned_from, node.name)) {
+        if (contains(other->partitioned_from, node.name) ||
+            (contains(node.members, other->name) && contains(other->members, node.name) &&
+             !see_each_other(node, *other))) {
             names.insert(other->name);
         }
     }
     return names;
 }
 
+NodeSet serving_opponents_of(Facts const& facts, Node const& node)
+{
+    auto names = opponents_of(facts, node);
+    std::erase_if(names, [&](auto const& name) { return !facts.missing({name}).empty() || !facts.node(name).serves; });
+    return names;
+}
+
 } // namespace
+
+bool see_each_other(Node const& one, Node const& other)
+{
+    return contains(one.running, other.name) && contains(other.running, one.name);
+}
+
+bool is_partitioned(Facts const& facts)
+{
+    return std::ranges::any_of(facts.serving(),
+                               [](Node const* node) { return node->partitioned || !node->partitioned_from.empty(); });
+}
 
 Node const* stale_partition_reporter(Facts const& facts, Tried const& tried)
 {
@@ -30,7 +52,7 @@ Node const* stale_partition_reporter(Facts const& facts, Tried const& tried)
             if (!contains(node->partitioned_from, other->name)) {
                 continue;
             }
-            if (!other->partitioned_from.empty()) {
+            if (!other->partitioned_from.empty() || !see_each_other(*node, *other)) {
                 return nullptr;
             }
             reporter = tried.contains("restart", other->name) ? node : reporter;
@@ -41,7 +63,7 @@ Node const* stale_partition_reporter(Facts const& facts, Tried const& tried)
 
 std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
-    if (stale_partition_reporter(facts, tried) != nullptr) {
+    if (!is_partitioned(facts) || stale_partition_reporter(facts, tried) != nullptr) {
         return std::nullopt;
     }
     auto const serving = facts.serving();
@@ -50,7 +72,7 @@ std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wan
         return std::pair(opponents == 0 ? SIZE_MAX : opponents, node->name == wanted.node);
     };
     auto const& winner = **std::ranges::min_element(serving, {}, rank);
-    auto const opponents = opponents_of(facts, winner);
+    auto const opponents = serving_opponents_of(facts, winner);
     if (opponents.empty()) {
         return std::nullopt;
     }
@@ -58,7 +80,7 @@ std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wan
     // others might load theirs from it.
     std::vector<std::string> losers(opponents.begin(), opponents.end());
     for (auto const* const node : serving) {
-        if (!opponents.contains(node->name) && opponents_of(facts, *node) != opponents) {
+        if (!opponents.contains(node->name) && serving_opponents_of(facts, *node) != opponents) {
             losers.push_back(node->name);
         }
     }

@@ -27,6 +27,9 @@ void Tried::add(std::string const& code, std::string const& node, std::optional<
 void Tried::add(Step const& step, std::optional<logs::Time> booted)
 {
     add(step.code, step.node, booted);
+    for (auto const& node : step.code == "restart" ? procedure::nodes_stopped_by(step) : std::set<std::string>{}) {
+        steps.emplace(step.code, node); // the other losers of a partition
+    }
     if (step.starts_empty) {
         emptied.insert(step.node);
         renewed.insert(step.node);
