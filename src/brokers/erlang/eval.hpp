@@ -19,6 +19,7 @@ std::vector<std::string> eval_command(Script script, std::vector<std::string> co
 std::string list(std::vector<std::string> const& values);
 
 extern Script const k_add_mirrors;
+extern Script const k_answer;
 extern Script const k_boot_state;
 extern Script const k_booted_with;
 extern Script const k_census;

@@ -103,5 +103,7 @@ ClusterStatus status_of(LocalCluster const& cluster, World const& world);
 /// How one of the broker's own tools (rabbitmqctl, rabbitmq-diagnostics, …) is run against a node. Throws Error(usage)
 /// naming the nearest tool.
 base::Command command_of_tool(LocalCluster const& cluster, LocalNode const& node, std::span<std::string const> argv);
+/// The same for a program of its Erlang.
+base::Command command_beside(LocalCluster const& cluster, LocalNode const& node, std::vector<std::string> const& argv);
 
 } // namespace rmqha::local

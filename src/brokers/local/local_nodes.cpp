@@ -133,4 +133,11 @@ base::Command command_of_tool(LocalCluster const& cluster, LocalNode const& node
     return tool_command(present, node, argv, search_path(present.server));
 }
 
+base::Command command_beside(LocalCluster const& cluster, LocalNode const& node, std::vector<std::string> const& argv)
+{
+    auto present = cluster;
+    present.server = present_server(cluster.server);
+    return program_command(present, node, argv, search_path(present.server));
+}
+
 } // namespace rmqha::local

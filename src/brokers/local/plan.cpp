@@ -43,11 +43,8 @@ std::vector<std::string> shared_environment(LocalCluster const& cluster, std::st
 {
     std::vector<std::string> variables{
         fmt::format("{}={}", k_cluster_mark, cluster.id),
-        fmt::format("PATH={}", cluster.server.chroot.empty() ? path : k_inner_path),
-        "LANG=C.UTF-8",
-        "LC_ALL=C.UTF-8",
-        fmt::format("ERL_EPMD_PORT={}", epmd_port(cluster.base_port)),
-        "ERL_EPMD_ADDRESS=127.0.0.1",
+        fmt::format("PATH={}", cluster.server.chroot.empty() ? path : k_inner_path), "LANG=C.UTF-8", "LC_ALL=C.UTF-8",
+        fmt::format("ERL_EPMD_PORT={}", epmd_port(cluster.base_port)), "ERL_EPMD_ADDRESS=127.0.0.1",
         // Schedulers that spin while they wait make the tools seven times slower on a busy machine.
         "ERL_AFLAGS=+sbwt none +sbwtdcpu none +sbwtdio none",
         "RABBITMQ_CONF_ENV_FILE=/dev/null", // else the system's own settings are read
@@ -302,7 +299,13 @@ base::Command tool_command(LocalCluster const& cluster, LocalNode const& node, s
 {
     std::vector<std::string> words(argv.begin(), argv.end());
     words.at(0) = cluster.server.home + "/sbin/" + words[0];
-    return command(cluster, node_environment(cluster, node, path), words);
+    return program_command(cluster, node, words, path);
+}
+
+base::Command program_command(LocalCluster const& cluster, LocalNode const& node, std::vector<std::string> const& argv,
+                              std::string const& path)
+{
+    return command(cluster, node_environment(cluster, node, path), argv);
 }
 
 std::string output_file_of(LocalNode const& node)

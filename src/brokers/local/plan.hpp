@@ -41,6 +41,8 @@ base::Command epmd_command(LocalCluster const& cluster, std::string const& path)
 base::Command node_command(LocalCluster const& cluster, LocalNode const& node, std::string const& path);
 base::Command tool_command(LocalCluster const& cluster, LocalNode const& node, std::span<std::string const> argv,
                            std::string const& path);
+base::Command program_command(LocalCluster const& cluster, LocalNode const& node, std::vector<std::string> const& argv,
+                              std::string const& path);
 
 /// Environment variables that mark a process as the cluster's, and as a node's (by name).
 inline constexpr char const* k_cluster_mark = "RMQHA_CLUSTER";

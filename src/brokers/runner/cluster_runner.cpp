@@ -1,7 +1,3 @@
-#include "runner/command_stream.hpp"
-#include "runner/make.hpp"
-#include "runner/tool.hpp"
-
 #include "base/error.hpp"
 #include "base/shell.hpp"
 #include "http/transport.hpp"
@@ -9,6 +5,10 @@
 #include "local/manifest.hpp"
 #include "local/plan.hpp"
 #include "local/processes.hpp"
+#include "runner/command_stream.hpp"
+#include "runner/make.hpp"
+#include "runner/question.hpp"
+#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 
@@ -25,10 +25,14 @@ public:
 
     base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) override
     {
+        if (job.is_question) {
+            return m_questions.ask(node, "", job, [&](Job const& one) { return run(node, one, stop); });
+        }
         auto cluster = local::require_manifest(m_name);
-        auto command = is_broker_tool(job.argv.at(0))
-                           ? local::command_of_tool(cluster, local::find_node(cluster, node), job.argv)
-                           : base::Command{.argv = job.argv};
+        auto const& one = local::find_node(cluster, node);
+        auto command = is_broker_tool(job.argv.at(0)) ? local::command_of_tool(cluster, one, job.argv)
+                       : job.argv.at(0) == "erl_call" ? local::command_beside(cluster, one, job.argv)
+                                                      : base::Command{.argv = job.argv};
         command.input = job.input;
         command.own_session = true;
         return run_as(command, node, job, stop);
@@ -60,8 +64,7 @@ public:
     Status status(std::string const& node, base::TimePoint /*deadline*/, base::Stop const& /*stop*/) override
     {
         auto cluster = local::require_manifest(m_name);
-        auto const machine =
-            local::machine_of(local::processes_of(cluster.id, local::find_node(cluster, node).name));
+        auto const machine = local::machine_of(local::processes_of(cluster.id, local::find_node(cluster, node).name));
         return {!machine ? ProcessState::stopped : machine->paused ? ProcessState::paused : ProcessState::running};
     }
 
@@ -121,6 +124,7 @@ private:
     }
 
     std::string const m_name;
+    Questions m_questions;
     std::mutex m_acting;
     base::SystemClock m_clock;
     std::unique_ptr<http::Transport> m_transport = http::make_curl_transport();

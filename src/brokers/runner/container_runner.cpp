@@ -6,6 +6,7 @@
 #include "runner/container_tool.hpp"
 #include "runner/make.hpp"
 #include "runner/probes.hpp"
+#include "runner/question.hpp"
 #include "runner/tool.hpp"
 #include "runner/tool_room.hpp"
 #include "runner/words.hpp"
@@ -48,6 +49,9 @@ public:
 
     base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) override
     {
+        if (job.is_question) {
+            return m_questions.ask(node, m_containers.home, job, [&](Job const& one) { return run(node, one, stop); });
+        }
         auto const lack = is_broker_tool(job.argv.at(0)) ? lack_of_memory(node, job.deadline, stop) : "";
         if (lack.empty()) {
             return exec(node, job, stop);
@@ -387,6 +391,7 @@ private:
     bool const m_pods;
     std::unique_ptr<ContainerTool> const m_tool;
     base::SystemClock m_clock;
+    Questions m_questions;
     ToolGate m_gate;
     MemoryGauge m_gauge;
     LogFileFinder m_log_files;

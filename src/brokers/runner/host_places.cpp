@@ -2,6 +2,7 @@
 
 #include "base/shell.hpp"
 #include "erlang/eval.hpp"
+#include "runner/question.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
 
@@ -236,10 +237,13 @@ void HostPlaces::ask_node(std::string const& node, Places& places, base::TimePoi
     constexpr auto k_answer_time = std::chrono::seconds(20); // a node that hangs has its configuration, too
     std::string answer;
     try {
-        Job const job{.argv = asking(node, erlang::eval_command(erlang::k_print_places)),
-                      .input = {},
-                      .deadline = std::min(deadline, std::chrono::steady_clock::now() + k_answer_time)};
-        answer = m_access.run_well(node, job, stop);
+        auto const job = question(erlang::eval_command(erlang::k_print_places),
+                                  std::min(deadline, std::chrono::steady_clock::now() + k_answer_time));
+        auto const finished = Questions().ask(node, m_settings.home, job, [&](Job one) {
+            one.argv = asking(node, one.argv);
+            return m_access.run(node, one, stop);
+        });
+        answer = finished.status == 0 ? finished.output : "";
     } catch (base::Error const&) {
         return;
     }

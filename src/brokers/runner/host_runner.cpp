@@ -1,12 +1,12 @@
+#include "base/error.hpp"
 #include "runner/host_access.hpp"
+#include "runner/host_places.hpp"
 #include "runner/make.hpp"
+#include "runner/question.hpp"
 #include "runner/service.hpp"
 #include "runner/ssh.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
-
-#include "base/error.hpp"
-#include "runner/host_places.hpp"
 
 #include <fmt/format.h>
 
@@ -19,7 +19,8 @@ using base::ExitCode;
 
 namespace {
 
-/// Packages run rabbitmq-plugins as root, and it writes the list of plugins anew, which the broker must be able to read.
+/// Packages run rabbitmq-plugins as root, and it writes the list of plugins anew, which the broker must be able to
+/// read.
 std::vector<std::string> on_host(std::string const& node, std::vector<std::string> const& argv)
 {
     auto words = asking(node, argv);
@@ -41,6 +42,9 @@ public:
 
     base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) override
     {
+        if (job.is_question) {
+            return m_questions.ask(node, m_settings.home, job, [&](Job const& one) { return run(node, one, stop); });
+        }
         auto meant = job;
         meant.argv = on_host(node, job.argv);
         return m_access.run(node, meant, stop);
@@ -60,7 +64,8 @@ public:
 
     Places places(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
-        return m_places.actual(node, [&] { return status(node, deadline, stop); }, deadline, stop);
+        return m_places.actual(
+            node, [&] { return status(node, deadline, stop); }, deadline, stop);
     }
 
     std::unique_ptr<Stream> read(std::string const& node, std::string const& path, std::uint64_t most) override
@@ -72,7 +77,8 @@ public:
                                    base::Stop const& stop) override
     {
         std::vector<HostAccess::Words> commands;
-        std::ranges::transform(files, std::back_inserter(commands), [this](auto const& file) { return command_to_read(file); });
+        std::ranges::transform(files, std::back_inserter(commands),
+                               [this](auto const& file) { return command_to_read(file); });
         std::vector<FileText> texts;
         try {
             for (auto const& result : m_access.run_all(node, commands, deadline, stop)) {
@@ -115,6 +121,7 @@ private:
 
     config::RunnerSettings const m_settings;
     HostAccess const m_access;
+    Questions m_questions;
     HostPlaces m_places;
     std::unique_ptr<Service> const m_service;
 };

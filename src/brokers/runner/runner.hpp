@@ -20,6 +20,7 @@ struct Job {
     std::vector<std::string> argv; ///< one of the broker's tools (rabbitmqctl, …) is told to ask the node it is run for
     std::string input;             ///< what the program reads from its standard input
     base::TimePoint deadline;
+    bool is_question = false; ///< see question()
 };
 
 /// What can be done to a node's process, whatever starts it there.
@@ -55,7 +56,7 @@ struct Places {
     std::string status_command = {}; ///< shows how its service, container or pod is doing
 
     // Only on a host:
-    std::string config = {};       ///< its rabbitmq.conf
+    std::string config = {}; ///< its rabbitmq.conf
     std::string pid_file = {};
     std::string unit = {};         ///< of systemd; empty if there is none
     bool unit_has_journal = false; ///< the node's standard output goes there

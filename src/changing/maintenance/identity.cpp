@@ -2,6 +2,7 @@
 
 #include "base/units.hpp"
 #include "erlang/eval.hpp"
+#include "runner/question.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
@@ -70,8 +71,7 @@ HostAnswer ask_for_identity(runner::Runner& runner, IdentityQuestion const& ques
             answer.identity = {.uptime = *status.uptime, .statistics_interval = 30s};
             return answer;
         }
-        auto const finished =
-            runner.run(answer.node, {.argv = identity_command(), .input = {}, .deadline = question.deadline}, stop);
+        auto const finished = runner.run(answer.node, runner::question(identity_command(), question.deadline), stop);
         answer.identity = finished.status == 0 ? parse_identity(finished.output) : std::nullopt;
         answer.problem = answer.identity ? "" : "rabbitmqctl: " + runner::complaint_in(finished);
     } catch (base::Error const& error) {

@@ -6,6 +6,7 @@
 #include "erlang/eval.hpp"
 #include "management/fields.hpp"
 #include "release/catalog.hpp"
+#include "runner/question.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
@@ -242,7 +243,7 @@ management::Answer<std::vector<NodeConfig>> read_node_configs(runner::Runner& ru
     for (auto const& node : nodes) {
         NodeConfig config{.node = node};
         auto const add_output_of = [&](erlang::Script script, std::vector<std::string> const& values) {
-            runner::Job const job{erlang::eval_command(script, values), {}, deadline};
+            auto const job = runner::question(erlang::eval_command(script, values), deadline);
             add_printed_files(config, runner::run_well(runner, node, job, stop));
         };
         try {

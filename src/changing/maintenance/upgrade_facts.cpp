@@ -6,6 +6,7 @@
 #include "health/asker.hpp"
 #include "health/hidden_vhosts.hpp"
 #include "management/fields.hpp"
+#include "runner/question.hpp"
 #include "runner/tool.hpp"
 #include "topology/counter.hpp"
 
@@ -125,7 +126,7 @@ void add_channels_from_host(UpgradeFacts& facts, runner::Runner& runner, base::T
         return;
     }
     try {
-        runner::Job const job{erlang::eval_command(erlang::k_print_global_prefetch), {}, deadline};
+        auto const job = runner::question(erlang::eval_command(erlang::k_print_global_prefetch), deadline);
         std::istringstream lines(runner::run_well(runner, nodes->front().name, job, stop));
         std::vector<management::ChannelPrefetch> channels;
         std::uint64_t count = 0;

@@ -3,6 +3,7 @@
 #include "base/last_line.hpp"
 #include "base/units.hpp"
 #include "membership/work.hpp"
+#include "runner/question.hpp"
 #include "runner/tool.hpp"
 
 namespace rmqha::membership {
@@ -40,11 +41,10 @@ private:
         if (!count) {
             return {};
         }
-        auto const counted = m_world.runner.run(count->node,
-                                                {.argv = std::get<std::vector<std::string>>(count->what),
-                                                 .input = {},
-                                                 .deadline = m_world.clock.now() + k_count_time},
-                                                m_world.stop);
+        auto const counted = m_world.runner.run(
+            count->node,
+            runner::question(std::get<std::vector<std::string>>(count->what), m_world.clock.now() + k_count_time),
+            m_world.stop);
         auto const number = base::parse_integer(base::last_line(counted.output), 0, INT64_MAX);
         return counted.status == 0 && number ? base::Told<std::uint64_t>(*number) : std::nullopt;
     }

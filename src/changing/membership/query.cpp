@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "recover/lookout.hpp"
+#include "runner/question.hpp"
 #include "runner/tool.hpp"
 
 namespace rmqha::membership {
@@ -10,7 +11,10 @@ std::string query(procedure::World const& world, std::string const& node, std::v
 {
     auto const run = [&] {
         auto const deadline = recover::look_until(world);
-        return runner::run_well(world.runner, node, {.argv = argv, .input = {}, .deadline = deadline}, world.stop);
+        return runner::run_well(world.runner, node,
+                                argv.at(1) == "eval" ? runner::question(argv, deadline)
+                                                     : runner::Job{.argv = argv, .input = {}, .deadline = deadline},
+                                world.stop);
     };
     try {
         return run();

@@ -2,6 +2,7 @@
 
 #include "erlang/eval.hpp"
 #include "maintenance/node_config.hpp"
+#include "runner/question.hpp"
 
 #include <algorithm>
 #include <sstream>
@@ -19,8 +20,7 @@ RunningSettings ask_for_running_settings(recover::Node const& node, std::string 
     RunningSettings running;
     std::string has_booted;
     std::string handling;
-    runner::Job const job{
-        .argv = erlang::eval_command(erlang::k_booted_with, {path}), .input = {}, .deadline = world.deadline};
+    auto const job = runner::question(erlang::eval_command(erlang::k_booted_with, {path}), world.deadline);
     std::istringstream(world.runner.run(node.name, job, world.stop).output) >> has_booted >> handling;
     if (has_booted == "true" || has_booted == "false") {
         running.restarted = has_booted == "true";

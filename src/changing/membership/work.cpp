@@ -5,6 +5,7 @@
 #include "recover/look.hpp"
 #include "recover/removal.hpp"
 #include "recover/replica_decision.hpp"
+#include "runner/question.hpp"
 
 #include <fmt/format.h>
 
@@ -96,11 +97,9 @@ procedure::Decision Joining::complete_members(std::vector<std::string> const& ru
 /// Nodes of two clusters that have met stay connected, and mix their figures: so only those that fit are to meet.
 bool Joining::reaches_peer() const
 {
-    auto const answer = m_world.runner.run(m_joiner,
-                                           {.argv = erlang::eval_command(erlang::k_ping, {m_peer}),
-                                            .input = {},
-                                            .deadline = m_world.clock.now() + k_look_time},
-                                           m_world.stop);
+    auto const answer = m_world.runner.run(
+        m_joiner, runner::question(erlang::eval_command(erlang::k_ping, {m_peer}), m_world.clock.now() + k_look_time),
+        m_world.stop);
     return answer.output.starts_with("pong");
 }
 

@@ -4,6 +4,7 @@
 #include "base/error.hpp"
 #include "base/first_few.hpp"
 #include "base/json.hpp"
+#include "runner/question.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
@@ -233,13 +234,13 @@ Census parse_census(std::string_view output)
 Census take_census(runner::Runner& runner, std::vector<std::string> const& nodes, CensusDepth depth,
                    base::TimePoint deadline, base::Stop const& stop)
 {
-    runner::Job const job{.argv = census_command(nodes, depth), .input = {}, .deadline = deadline};
+    auto const job = runner::question(census_command(nodes, depth), deadline);
     return parse_census(runner::run_well(runner, nodes.front(), job, stop));
 }
 
 Census take_inventory(runner::Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop)
 {
-    runner::Job const job{.argv = census_command({}, CensusDepth::inventory), .input = {}, .deadline = deadline};
+    auto const job = runner::question(census_command({}, CensusDepth::inventory), deadline);
     return parse_census(runner::run_well(runner, node, job, stop));
 }
 

@@ -2,6 +2,7 @@
 
 #include "base/last_line.hpp"
 #include "erlang/eval.hpp"
+#include "runner/question.hpp"
 #include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
 
@@ -17,7 +18,8 @@ using runner::ProcessState;
 
 void ask_whether_it_serves(Present& present, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
 {
-    auto const said = runner.run(present.node, {erlang::eval_command(erlang::k_is_running), {}, deadline}, stop);
+    auto const said =
+        runner.run(present.node, runner::question(erlang::eval_command(erlang::k_is_running), deadline), stop);
     auto const answer = base::last_line(said.output);
     present.serves = answer == "true";
     if (!present.serves && answer != "false") {

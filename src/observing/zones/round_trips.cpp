@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "erlang/eval.hpp"
+#include "runner/question.hpp"
 #include "runner/tool.hpp"
 
 #include <nlohmann/json.hpp>
@@ -47,7 +48,7 @@ RoundTrips measure_round_trips(health::Snapshot const& snapshot, runner::Runner&
     auto const& members = snapshot.members.known();
     auto probed = snapshot.running; // a call to any other node would try to connect to it
     std::erase_if(probed, [&](auto const& node) { return !members.contains(node); });
-    runner::Job const job{.argv = round_trip_command(probed), .input = {}, .deadline = deadline};
+    auto const job = runner::question(round_trip_command(probed), deadline);
     std::string problem;
     for (auto const& node : probed) {
         try {
