@@ -144,7 +144,8 @@ class TestDefinitions:
         wait_until("it is at work", lambda: "new0" in scene.west.lengths())
         scene.site("setup --yes", *scene.setup_words())
         scene.east.add_user(f"{USER}-joined", "new", VHOST)
-        wait_until("it is at work", lambda: scene.west.api("GET", f"users/{USER}-joined"))
+        wait_until("it is at work", lambda: scene.west.api("GET", f"users/{USER}-joined")
+                   and f"'user': '{USER}-joined'" in str(scene.west.api("GET", "global-parameters")))
         scene.site("switch --yes")
         assert scene.west.admits(f"{USER}-joined", "new")
 
