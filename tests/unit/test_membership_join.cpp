@@ -1,10 +1,12 @@
 #include "base/encoding.hpp"
 #include "base/error.hpp"
 #include "base/stop.hpp"
+#include "logs/words.hpp"
 #include "membership/procedure.hpp"
 #include "support/catch.hpp"
 #include "support/fake_runner.hpp"
 #include "support/manual_clock.hpp"
+#include "support/node_status.hpp"
 #include "support/recover_samples.hpp"
 
 #include <fmt/ranges.h>
@@ -210,14 +212,6 @@ TEST_CASE("holdings are what a new node does not have", "[members]")
 
 namespace {
 
-std::string status_json(std::string const& node, std::string const& members)
-{
-    return fmt::format(R"({{"disk_nodes":[{1}],"running_nodes":[{1}],"alarms":[],"partitions":{{}},)"
-                       R"("versions":{{"{0}":{{"rabbitmq_version":"4.3.6","erlang_version":"27.1"}}}},)"
-                       R"("feature_flags":[{{"name":"khepri_db","state":"enabled"}}]}})",
-                       node, members);
-}
-
 /// rabbit@c is new, and rabbit@a a cluster of its own.
 struct JoinScene {
     JoinScene()
@@ -247,7 +241,10 @@ struct JoinScene {
     void status(std::string const& node, std::vector<std::string> const& members)
     {
         for (auto const& one : members) {
-            says(node, "rabbitmqctl cluster_status --formatter json", status_json(node, one));
+            auto const names = logs::node_names(one, SIZE_MAX);
+            runner.answer(
+                node, status_line(),
+                status_answer(names, names, R"({"version": "4.3.6", "erlang": "27.1", "flags": {"khepri_db": true}})"));
         }
     }
     procedure::Outcome join()

@@ -6,6 +6,7 @@
 #include "support/error_of.hpp"
 #include "support/fake_runner.hpp"
 #include "support/manual_clock.hpp"
+#include "support/node_status.hpp"
 #include "support/recover_samples.hpp"
 
 #include <nlohmann/json.hpp>
@@ -51,8 +52,8 @@ public:
 private:
     std::string output_of(std::vector<std::string> const& argv) const
     {
-        if (argv.at(1) == "cluster_status") {
-            return R"({"disk_nodes": ["rabbit@a"], "running_nodes": ["rabbit@a"]})";
+        if (test::status_line().ends_with(argv.back())) {
+            return test::status_answer({test::k_a}, {test::k_a}).output;
         }
         if (argv.at(1) == "export_definitions") {
             auto definitions = json::object();

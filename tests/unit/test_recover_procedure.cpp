@@ -11,6 +11,7 @@
 #include "support/manual_clock.hpp"
 #include "support/recover_samples.hpp"
 #include "support/temporary_folder.hpp"
+#include "support/node_status.hpp"
 
 #include <fmt/format.h>
 
@@ -24,14 +25,7 @@ using Lines = std::vector<std::string>;
 
 namespace {
 
-std::string const k_status = "rabbitmqctl cluster_status --formatter json";
-
-std::string status_of(Lines const& running)
-{
-    return fmt::format(R"({{"disk_nodes":["rabbit@a","rabbit@b"],"ram_nodes":[],"partitions":{{}},"alarms":[],)"
-                       R"("running_nodes":["{}"]}})",
-                       fmt::join(running, R"(",")"));
-}
+std::string const k_status = status_line();
 
 /// Processes that the first looks after their start do not see.
 class SlowRunner final : public FakeRunner {
@@ -74,17 +68,13 @@ public:
     void log(std::string const& node, std::string const& text) { runner.file(node, runner.places(node, {}, stop).log, text); }
     void answer(std::string const& node, Lines const& running)
     {
-        runner.answer(node, k_status, base::Finished{.status = 0, .output = status_of(running), .errors = {}});
+        runner.answer(node, k_status, status_answer({k_a, k_b}, running));
     }
     void serves_alone(std::string const& node)
     {
         log(node, log_line(12, "info", "Server startup complete; 3 plugins started."));
         runner.process(node, ProcessState::running);
-        runner.answer(node, k_status,
-                      base::Finished{.status = 0,
-                                     .output = fmt::format(
-                                         R"({{"disk_nodes":["{0}"],"running_nodes":["{0}"],"alarms":[]}})", node),
-                                     .errors = {}});
+        runner.answer(node, k_status, status_answer({node}, {node}));
     }
     recover::Outcome recover(recover::Wanted const& wanted = {.node = k_b})
     {
@@ -109,8 +99,7 @@ public:
         std::erase_if(lines, [](std::string const& line) {
             return line.ends_with(k_status) || line.ends_with(": date +%s") ||
                    line.find(": test -d ") != std::string::npos || line.find(": stat -") != std::string::npos ||
-                   line.find(": find ") != std::string::npos || line.find(": grep ") != std::string::npos ||
-                   line.find("[ClusterId(N)]") != std::string::npos;
+                   line.find(": find ") != std::string::npos || line.find(": grep ") != std::string::npos;
         });
         return lines;
     }
@@ -220,7 +209,7 @@ TEST_CASE("an interrupted recovery goes on where it was", "[recover]")
     later.runner.lacks_member = true;
     later.runner.process(k_b, ProcessState::running);
     later.log(k_b, k_boot_step + k_ready_step);
-    later.runner.answer(k_a, k_status, base::Finished{.status = 0, .output = status_of({k_a, k_b}), .errors = {}});
+    later.answer(k_a, {k_a, k_b});
     later.answer(k_b, {k_a, k_b});
     CHECK(later.recover().done());
     CHECK(later.done() ==
@@ -248,20 +237,6 @@ TEST_CASE("a node that was started in a way of its own is not taken for dead", "
     auto const node = recover::look_at(scene.runner, k_b, scene.clock.now() + 1min, scene.stop);
     CHECK(node.serves);
     CHECK(node.process == ProcessState::running);
-}
-
-TEST_CASE("running nodes are known though RabbitMQ 4.1 runs their names together", "[recover]")
-{
-    Scene scene;
-    scene.runner.answer(
-        k_b, k_status,
-        base::Finished{.status = 0,
-                       .output = R"({"disk_nodes":["rabbit@a","rabbit@b"],"running_nodes":"rabbit@brabbit@a",)"
-                                 R"("versions":{"rabbit@a":{},"rabbit@b":{}},"partitions":{"rabbit@b":["rabbit@a"]}})",
-                       .errors = {}});
-    auto const node = recover::look_at(scene.runner, k_b, scene.clock.now() + 1min, scene.stop);
-    CHECK(node.running == Lines{k_a, k_b});
-    CHECK(node.partitioned_from == Lines{k_a});
 }
 
 TEST_CASE("a container that is restarted while it is waited for has failed", "[recover]")
@@ -322,28 +297,23 @@ TEST_CASE("alarms and nodes in maintenance are known from a node that serves", "
 {
     Scene scene;
     scene.runner.process(k_b, ProcessState::running);
-    scene.runner.answer(
-        k_b, k_status,
-        base::Finished{.status = 0,
-                       .output = R"({"disk_nodes":["rabbit@a","rabbit@b"],"running_nodes":["rabbit@a","rabbit@b"],)"
-                                 R"("alarms":[{"node":"rabbit@a","resource":"disk","type":"resource_limit"}],)"
-                                 R"("maintenance_status":{"rabbit@a":"marked for maintenance",)"
-                                 R"("rabbit@b":"not under maintenance"}})",
-                       .errors = {}});
+    scene.runner.answer(k_b, k_status,
+                        status_answer({k_a, k_b}, {k_a, k_b}, R"({"alarms": [["rabbit@a", "disk"]], "drained": ["rabbit@a"]})"));
     auto const node = recover::look_at(scene.runner, k_b, scene.clock.now() + 1min, scene.stop);
     CHECK(node.alarms == std::vector{recover::Alarm{k_a, "disk"}});
     CHECK(node.drained == Lines{k_a});
     // One that does not say it is not taken for free of both.
-    CHECK_FALSE(recover::look_at(scene.runner, k_a, scene.clock.now() + 1min, scene.stop).drained);
+    scene.runner.answer(k_c, k_status, status_answer({k_c}, {k_c}, R"({"drained": null})"));
+    CHECK_FALSE(recover::look_at(scene.runner, k_c, scene.clock.now() + 1min, scene.stop).serves);
 }
 
 TEST_CASE("why a node's tools tell nothing is kept, unless they say that it does not serve", "[recover]")
 {
-    auto const [said, kept] = GENERATE(table<std::string, std::string>(
-        {{"sudo: a password is required\n", "rabbitmqctl ended with 1: sudo: a password is required"},
-         {"Error: this command requires the 'rabbit' app to be running on the target node.\nUsage\n", ""}}));
+    auto const [said, kept] = GENERATE(table<base::Finished, std::string>(
+        {{{1, "", "sudo: a password is required\n"}, "rabbitmqctl ended with 1: sudo: a password is required"},
+         {status_answer({}, {}, R"({"boot_state": "booting"})"), ""}}));
     Scene scene;
-    scene.runner.answer(k_b, k_status, base::Finished{.status = 1, .output = {}, .errors = said});
+    scene.runner.answer(k_b, k_status, said);
     scene.runner.process(k_b, ProcessState::running);
     auto const node = recover::look_at(scene.runner, k_b, scene.clock.now() + 1min, scene.stop);
     CHECK_FALSE(node.serves);
@@ -418,17 +388,14 @@ TEST_CASE("a node that serves is left alone, whatever its log ends with", "[reco
 
 TEST_CASE("a node that runs says itself whether it was stopped or boots", "[recover]")
 {
-    auto const said = GENERATE("stopped\n", "booting\n");
+    auto const said = GENERATE("stopped", "booting");
     auto const log = GENERATE("", "Successfully stopped RabbitMQ and its dependencies");
     Scene scene;
     scene.log(k_b, log_line(13, "info", log));
     scene.runner.process(k_b, ProcessState::running);
-    scene.runner.answer(k_b, k_status,
-                        base::Finished{.status = 69, .output = {}, .errors = "this requires the 'rabbit' app\n"});
-    scene.runner.answer(k_b, "rabbitmqctl eval rabbit_boot_state:get().",
-                        base::Finished{.status = 0, .output = said, .errors = {}});
+    scene.runner.answer(k_b, k_status, status_answer({}, {}, fmt::format(R"({{"boot_state": "{}"}})", said)));
     auto const node = recover::look_at(scene.runner, k_b, scene.clock.now() + 1min, scene.stop);
-    CHECK((node.life.state == recover::Life::State::stopped) == (said == std::string("stopped\n")));
+    CHECK((node.life.state == recover::Life::State::stopped) == (said == std::string("stopped")));
 }
 
 TEST_CASE("a cookie is the same with the end of a line behind it", "[recover]")

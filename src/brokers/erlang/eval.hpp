@@ -15,19 +15,19 @@ struct Script {
 /// `rabbitmqctl eval` of the script, which sees `values` as the binaries _1, _2 and so on. Pure.
 std::vector<std::string> eval_command(Script script, std::vector<std::string> const& values = {});
 
+/// What a script has printed in Base64 on a line that begins with `mark` and a colon; empty if there is none. Pure.
+std::string marked_answer(std::string_view output, std::string_view mark);
+
 /// One value for several that have no comma. It is never empty. Pure.
 std::string list(std::vector<std::string> const& values);
 
 extern Script const k_add_mirrors;
 extern Script const k_answer;
-extern Script const k_boot_state;
 extern Script const k_booted_with;
 extern Script const k_census;
 extern Script const k_close_connections;
-extern Script const k_cluster_ids;
 extern Script const k_count_messages;
 extern Script const k_count_replicas;
-extern Script const k_count_stream_connections;
 extern Script const k_declare_queues;
 extern Script const k_default_names;
 extern Script const k_delete_lost_queues;
@@ -35,6 +35,7 @@ extern Script const k_delete_stray_server;
 extern Script const k_delete_stream_replica;
 extern Script const k_delete_unused_khepri;
 extern Script const k_disconnect;
+extern Script const k_drain_state;
 extern Script const k_drop_lost_members;
 extern Script const k_enabled_plugins;
 extern Script const k_expect_one_node;
@@ -52,6 +53,7 @@ extern Script const k_print_definitions;
 extern Script const k_print_global_prefetch;
 extern Script const k_print_named_files;
 extern Script const k_print_places;
+extern Script const k_print_status;
 extern Script const k_promote_mirrors;
 extern Script const k_reconnect;
 extern Script const k_restore_coordinator_member;

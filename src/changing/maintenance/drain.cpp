@@ -1,17 +1,15 @@
 #include "maintenance/drain.hpp"
 
 #include "base/error.hpp"
-#include "base/json.hpp"
-#include "base/last_line.hpp"
 #include "base/units.hpp"
 #include "erlang/eval.hpp"
-#include "management/fields.hpp"
+#include "runner/question.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <sstream>
 
 namespace rmqha::maintenance {
 namespace {
@@ -23,10 +21,9 @@ using namespace std::chrono_literals;
 constexpr auto k_between_looks = 1s;
 constexpr auto k_least_tool_time = 30s; // on a busy machine a tool takes seconds to start
 
-std::string run_tool(std::string const& node, std::vector<std::string> argv, DrainWorld const& world)
+std::string run_tool(std::string const& node, runner::Job job, DrainWorld const& world)
 {
-    auto const deadline = std::max(world.deadline, world.clock.now() + k_least_tool_time);
-    runner::Job const job{.argv = std::move(argv), .input = {}, .deadline = deadline};
+    auto const deadline = job.deadline = std::max(world.deadline, world.clock.now() + k_least_tool_time);
     auto finished = world.runner.run(node, job, world.stop);
     if (finished.status != 0 && world.runner.state(node, deadline, world.stop) == runner::ProcessState::stopped) {
         throw Error(ExitCode::unavailable, node + ": it is not running",
@@ -36,21 +33,23 @@ std::string run_tool(std::string const& node, std::vector<std::string> argv, Dra
     return std::move(finished.output);
 }
 
-/// What the node itself says: in maintenance mode its management API is closed.
-nlohmann::json status_of(std::string const& node, DrainWorld const& world)
+/// The node is asked itself: in maintenance mode its management API is closed.
+Load connections_on(std::string const& node, DrainWorld const& world)
 {
-    return base::parsed_json<nlohmann::json>(run_tool(node, {"rabbitmqctl", "status", "--formatter", "json"}, world));
-}
-
-/// From RabbitMQ 3.12 on, the node's count of connections includes them. Before, the expression fails.
-std::uint64_t stream_connections_on(std::string const& node, DrainWorld const& world)
-{
-    auto const deadline = std::max(world.deadline, world.clock.now() + k_least_tool_time);
-    auto const counted = world.runner.run(
-        node, {.argv = erlang::eval_command(erlang::k_count_stream_connections), .input = {}, .deadline = deadline},
-        world.stop);
-    auto const count = base::parse_integer(base::last_line(counted.output), 0, INT64_MAX);
-    return counted.status == 0 && count ? static_cast<std::uint64_t>(*count) : 0;
+    auto const output = run_tool(node, runner::question(erlang::eval_command(erlang::k_drain_state), {}), world);
+    std::istringstream words(output.substr(std::min(output.find("drained: "), output.size())));
+    std::string is_drained;
+    words >> is_drained >> is_drained;
+    if (is_drained == "false") { // of RabbitMQ 4.3 a drain ends well in any case
+        throw Error(ExitCode::unavailable, node + ": it did not go into maintenance mode",
+                    "Its log says why; on RabbitMQ 3.8 the feature flag maintenance_mode_status must be enabled.");
+    }
+    Load load;
+    if (std::uint64_t all = 0, streams = 0; words >> all >> streams) {
+        load.stream_connections = std::min(all, streams);
+        load.connections = all - load.stream_connections;
+    }
+    return load;
 }
 
 std::string counted_text(std::size_t count, char const* one, char const* many)
@@ -110,21 +109,12 @@ std::vector<std::string> revive_command()
 
 Load drain(std::string const& node, DrainWorld const& world)
 {
-    run_tool(node, drain_command(), world);
+    run_tool(node, {drain_command(), {}, {}}, world);
     for (;;) {
-        auto const status = status_of(node, world);
-        if (management::truth(status, "is_under_maintenance") == false) { // of RabbitMQ 4.3 it ends well in any case
-            throw Error(ExitCode::unavailable, node + ": it did not go into maintenance mode",
-                        "Its log says why; on RabbitMQ 3.8 the feature flag maintenance_mode_status must be enabled.");
-        }
+        auto const clients = connections_on(node, world);
         auto load = queues_on(world.look(), node);
-        if (auto const* const totals = management::member(status, "totals")) {
-            load.connections = management::number(*totals, "connection_count");
-        }
-        if (load.connections && *load.connections > 0) {
-            load.stream_connections = std::min(*load.connections, stream_connections_on(node, world));
-            load.connections = *load.connections - load.stream_connections;
-        }
+        load.connections = clients.connections;
+        load.stream_connections = clients.stream_connections;
         if (load.gone() || world.clock.now() >= world.deadline) {
             return load;
         }
@@ -135,7 +125,7 @@ Load drain(std::string const& node, DrainWorld const& world)
 
 void revive(std::string const& node, DrainWorld const& world)
 {
-    run_tool(node, revive_command(), world);
+    run_tool(node, {revive_command(), {}, {}}, world);
     for (;;) {
         auto const snapshot = world.look();
         auto const found = std::ranges::find(snapshot.nodes, node, &health::Node::name);

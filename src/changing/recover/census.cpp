@@ -4,6 +4,7 @@
 #include "base/error.hpp"
 #include "base/first_few.hpp"
 #include "base/json.hpp"
+#include "erlang/eval.hpp"
 #include "runner/question.hpp"
 #include "runner/tool.hpp"
 
@@ -195,10 +196,7 @@ std::string label_of(ReplicaGroup const& group)
 
 Census parse_census(std::string_view output)
 {
-    constexpr std::string_view k_mark = "\ncensus:";
-    auto const mark = output.find(k_mark);
-    output.remove_prefix(mark == std::string_view::npos ? output.size() : mark + k_mark.size());
-    auto const text = base::from_base64(output.substr(0, output.find_first_of("\r\n"))).value_or("");
+    auto const text = erlang::marked_answer(output, "census");
     try {
         auto const answer = base::required_json<nlohmann::json>(text);
         Census census{.groups = {},

@@ -48,10 +48,10 @@ struct Node {
     /// Why its own tools tell nothing of it; empty: they do, or were not asked.
     std::string no_answer;
     bool lacks_room = false; ///< that is why: see runner::NoRoom
-    std::string no_log;     ///< why its log cannot be read; empty: it can
-    std::string output{};   ///< of its last start, outside its log; read when that may have failed
-    std::string last_words; ///< of that output
-    std::string cookie;     ///< a secret; empty: could not be read
+    std::string no_log;      ///< why its log cannot be read; empty: it can
+    std::string output{};    ///< of its last start, outside its log; read when that may have failed
+    std::string last_words;  ///< of that output
+    std::string cookie;      ///< a secret; empty: could not be read
     /// Nodes that ran when it last saw its cluster change, itself included. Those are the ones that may have stopped
     /// after it. Nothing: it has no database, or one (Khepri) that does not need to know.
     std::optional<std::vector<std::string>> outlived_by;
@@ -69,7 +69,8 @@ struct Node {
     bool may_have_mirrors = false; ///< of classic queues, on its disk; looked for by a rescue while it does not serve
     /// The durable queues of its cluster; asked of one node of each while the nodes are not all one cluster.
     base::Told<std::vector<ReplicaGroup>> queues{};
-    base::Told<std::string> cluster_id{}; ///< in its own copy of the metadata store; see look_around()
+    base::Told<std::string> cluster_id{};      ///< in its own copy of the metadata store; see look_around()
+    base::Told<std::string> reported_id{};     ///< the same, whether or not it is needed; when it serves
     std::vector<ReplicaGroup> stored_queues{}; ///< in its data directory; read if no peer can list its queues
     /// Its files and directories in which something belongs to root, and not to `owner`; checked after "eacces".
     std::vector<std::string> files_of_root{};
@@ -88,13 +89,13 @@ struct Node {
 };
 
 struct Facts {
-    std::vector<Node> nodes; ///< all of the cluster
-    std::string stamp;       ///< when: "20260131T120000Z", for names of files
+    std::vector<Node> nodes;        ///< all of the cluster
+    std::string stamp;              ///< when: "20260131T120000Z", for names of files
     base::Told<Census> census = {}; ///< taken when the nodes are up
     std::string no_census = {};     ///< why it could not be taken
     bool settled = false;           ///< the cluster has had the time to mend what it mends by itself
     orchestrator::Facts orchestrator = {};
-    std::string no_cluster_id = {}; ///< a member of a cluster with Khepri that did not tell Node::cluster_id
+    std::string no_cluster_id = {};            ///< a member of a cluster with Khepri that did not tell Node::cluster_id
     std::vector<ReplicaGroup> undeclared = {}; ///< queues that a step has deleted, and that are not back in full
 
     Node const& node(std::string const& name) const; ///< throws std::out_of_range

@@ -1,17 +1,15 @@
 #include "recover/look.hpp"
 
 #include "base/error.hpp"
-#include "base/json.hpp"
 #include "base/last_line.hpp"
-#include "erlang/eval.hpp"
 #include "logs/words.hpp"
 #include "recover/given_up.hpp"
 #include "recover/look_around.hpp"
+#include "recover/node_status.hpp"
 #include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/chrono.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <future>
@@ -29,15 +27,6 @@ constexpr std::uint64_t k_log_size = 1024 * 1024;
 constexpr std::uint64_t k_small_file = 64 * 1024;
 /// For this long, a unit that is "activating" is believed. A node that cannot notify systemd stays so while it serves.
 constexpr auto k_early_boot = std::chrono::seconds(10);
-
-/// Why the broker's tools tell nothing of a node. Empty when they do: RabbitMQ does not run in it, or not yet.
-std::string silence_of(base::Finished const& finished)
-{
-    if ((finished.errors + finished.output).find("requires the 'rabbit' app") != std::string::npos) {
-        return {};
-    }
-    return fmt::format("rabbitmqctl ended with {}: {}", finished.status, runner::complaint_in(finished));
-}
 
 /// Empty if it could not be read.
 std::string text_of(runner::FileText const& file)
@@ -196,8 +185,8 @@ private:
 
     bool has_message_stores()
     {
-        auto const found = run_on_files(m_runner, m_node, {"test", "-d", m_node.places.data + "/msg_stores"},
-                                        m_deadline, m_stop);
+        auto const found =
+            run_on_files(m_runner, m_node, {"test", "-d", m_node.places.data + "/msg_stores"}, m_deadline, m_stop);
         return found && found->status == 0;
     }
 
@@ -213,8 +202,8 @@ private:
                               offline({"find", data + "/.", "-maxdepth", "0", "-empty"}).output.empty();
             if (!m_node.has_data && m_node.no_database.empty() && !m_last_data.empty() &&
                 offline({"test", "-d", m_last_data + "/msg_stores"}).status == 0) {
-                m_node.no_database = fmt::format("it last ran with the data in {}, but its configuration names {}",
-                                                 m_last_data, data);
+                m_node.no_database =
+                    fmt::format("it last ran with the data in {}, but its configuration names {}", m_last_data, data);
             }
         } catch (base::Error const& error) {
             if (m_node.places.platform != runner::Platform::kubernetes) { // there, look_around() goes by its claim
@@ -235,86 +224,7 @@ private:
         }
     }
 
-    /// What the node itself says of its cluster.
-    void ask()
-    {
-        try {
-            auto const finished = rabbitmqctl({"cluster_status", "--formatter", "json"});
-            auto const answer = base::parsed_json<nlohmann::json>(finished.output);
-            if (finished.status != 0 || !answer.is_object()) {
-                m_node.no_answer = silence_of(finished);
-                if (m_node.no_answer.empty() && says_stopped()) {
-                    m_node.life.state = Life::State::stopped;
-                }
-                return;
-            }
-            auto const names = [&](char const* key) {
-                return answer.value(key, nlohmann::json::array()).get<std::vector<std::string>>();
-            };
-            if (answer.value("running_nodes", nlohmann::json()).is_string()) {
-                // RabbitMQ 4.1.3 runs the names together. It lists the versions of just these nodes.
-                for (auto const& [name, versions] : answer.at("versions").items()) {
-                    m_node.running.push_back(name);
-                }
-            } else {
-                m_node.running = names("running_nodes");
-            }
-            m_node.members = names("disk_nodes");
-            auto const others = names("ram_nodes");
-            m_node.members.insert(m_node.members.end(), others.begin(), others.end());
-            read_versions(answer);
-            m_node.partitioned = answer.contains("partitions") && !answer.at("partitions").empty();
-            if (m_node.partitioned && answer.at("partitions").is_object()) {
-                m_node.partitioned_from = answer.at("partitions").value(m_node.name, std::vector<std::string>{});
-            }
-            m_node.serves = contains(m_node.running, m_node.name);
-            if (auto const alarms = answer.find("alarms"); alarms != answer.end()) {
-                m_node.alarms.emplace();
-                for (auto const& alarm : *alarms) {
-                    auto const where = alarm.at("node").get<std::string>();
-                    auto const resource = alarm.at("resource").get<std::string>();
-                    // Of descriptors the tool names itself.
-                    m_node.alarms->push_back({contains(m_node.members, where) ? where : m_node.name, resource});
-                }
-            }
-            if (auto const states = answer.find("maintenance_status"); states != answer.end()) {
-                m_node.drained.emplace();
-                for (auto const& [name, state] : states->items()) {
-                    if (state.get<std::string>().find("marked for maintenance") != std::string::npos) {
-                        m_node.drained->push_back(name);
-                    }
-                }
-            }
-        } catch (nlohmann::json::exception const&) { // an answer of another form is none
-            m_node.no_answer = "cannot read their answer";
-        } catch (base::Error const& error) {
-            m_node.no_answer = error.what();
-            m_node.lacks_room = dynamic_cast<runner::NoRoom const*>(&error) != nullptr;
-        }
-    }
-
-    void read_versions(nlohmann::json const& status)
-    {
-        auto const versions = status.value("versions", nlohmann::json::object());
-        auto const own = versions.value(m_node.name, nlohmann::json::object());
-        m_node.version = own.value("rabbitmq_version", "");
-        m_node.erlang = own.value("erlang_version", "");
-        for (auto const& flag : status.value("feature_flags", nlohmann::json::array())) {
-            m_node.feature_flags[flag.value("name", "")] = flag.value("state", "") == "enabled";
-        }
-    }
-
-    /// Whether it was stopped, or else boots. Its log may be of a time before, or not be had.
-    bool says_stopped()
-    {
-        return rabbitmqctl({"eval", std::string(erlang::k_boot_state.text)}).output.starts_with("stopped");
-    }
-
-    base::Finished rabbitmqctl(std::vector<std::string> argv)
-    {
-        argv.insert(argv.begin(), "rabbitmqctl");
-        return m_runner.run(m_node.name, {.argv = std::move(argv), .input = {}, .deadline = m_deadline}, m_stop);
-    }
+    void ask() { ask_for_status(m_runner, m_node, m_deadline, m_stop); }
 
     runner::Runner& m_runner;
     base::TimePoint m_deadline;
@@ -340,7 +250,8 @@ std::optional<base::Finished> run_on_files(runner::Runner& runner, Node const& n
 std::string owner_of_home(runner::Runner& runner, Node const& node, base::TimePoint deadline, base::Stop const& stop)
 {
     auto const home = node.places.cookie.substr(0, node.places.cookie.rfind('/') + 1);
-    return base::last_line(run_on_files(runner, node, {"stat", "-Lc", "%U", home}, deadline, stop).value_or(base::Finished{}).output);
+    return base::last_line(
+        run_on_files(runner, node, {"stat", "-Lc", "%U", home}, deadline, stop).value_or(base::Finished{}).output);
 }
 
 Node look_at(runner::Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop)

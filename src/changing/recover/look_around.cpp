@@ -3,7 +3,6 @@
 #include "base/error.hpp"
 #include "base/last_line.hpp"
 #include "base/units.hpp"
-#include "erlang/eval.hpp"
 #include "recover/given_up.hpp"
 #include "recover/host_faults.hpp"
 #include "recover/look.hpp"
@@ -49,19 +48,6 @@ struct Hosts {
 
     void add_record_age(Node& node) const { node.record_age = age_of(node.name, given_up_file(node.places)); }
 
-    void add_cluster_ids(Facts& facts, Side const& side) const
-    {
-        if (std::ranges::all_of(side, [](Node const* node) { return node->cluster_id.has_value(); })) {
-            return; // from the look before, while a node is waited for
-        }
-        std::istringstream words(output_of(side.front()->name, erlang::eval_command(erlang::k_cluster_ids)));
-        for (std::string mark, name, id; words >> mark;) {
-            if (mark == "id:" && words >> name >> id && contains(names_in(side), name)) {
-                facts.node(name).cluster_id = id;
-            }
-        }
-    }
-
     /// Of a node that does not serve. Mnesia's and Khepri's files have the ID as text.
     void add_stored_cluster_id(Node& node) const
     {
@@ -95,14 +81,21 @@ struct Hosts {
     }
 };
 
+void add_cluster_ids(Facts& facts, Side const& side)
+{
+    for (auto const* const node : side) {
+        facts.node(node->name).cluster_id = node->reported_id;
+    }
+}
+
 /// See Side. It can be checked once all members run.
-void find_diverged(Facts& facts, Hosts const& hosts)
+void find_diverged(Facts& facts)
 {
     facts.no_cluster_id.clear();
     for (auto const& side : sides_of(facts)) {
         auto const& first = *side.front();
         if (first.uses_khepri() && side.size() > 1 && first.running.size() >= first.members.size()) {
-            hosts.add_cluster_ids(facts, side);
+            add_cluster_ids(facts, side);
             for (auto const* const node : side) {
                 facts.no_cluster_id = node->cluster_id ? facts.no_cluster_id : node->name;
             }
@@ -135,7 +128,7 @@ bool read_cluster_ids(Facts& facts, Hosts const& hosts)
         return false;
     }
     for (auto const& side : sides_of(facts)) {
-        hosts.add_cluster_ids(facts, side);
+        add_cluster_ids(facts, side);
     }
     std::set<std::string> ids;
     for (auto& node : facts.nodes) {
@@ -192,7 +185,7 @@ void look_around(Facts& facts, runner::Runner& runner, base::TimePoint deadline,
     }
     Hosts const hosts{runner, deadline, stop};
     add_host_faults(facts, runner, deadline, stop);
-    find_diverged(facts, hosts);
+    find_diverged(facts);
     if ((needs_cluster_ids(facts) && read_cluster_ids(facts, hosts)) || is_divided(facts)) {
         compare_sides(facts, hosts);
     }
