@@ -537,6 +537,10 @@ possible steps:
 	replaced if its data is gone. A member that was removed from the coordinator but still runs is also replaced,
 	unless it may know of a stream that the coordinator does not; the node's log then names the stream.
 
+*renew*
+	The member of a quorum queue does not start, for example because a file is corrupt. If the queue works without it, the member is
+	deleted and added again. No message is lost.
+
 *grow*
 	Quorum queues and streams get a member on this node if they have fewer than they were declared with, or an even
 	number that was not declared. Those with a single member and no declared size grow only if the node has lost its
@@ -610,7 +614,11 @@ With Khepri, a node that came back empty can be a member and still have other us
 and it counts as a separate cluster.
 Outside Kubernetes, rmqha reads the cluster ID of a node that does not serve clients from its data directory. If that
 fails and the running cluster has queues, rmqha may offer to replace that node: first make sure that it does not have your data.
-A step that fails in the same way twice, at least 10 seconds apart, is not tried again.
+
+A step that fails in the same way twice, at least 10 seconds apart, is not tried again. Nor is one that did not help: *recover* takes
+a stronger one, or ends with its error. Only steps that add members or mirrors get three tries, because a queue takes one such change at
+a time. *recover* also ends before a step that would discard the side of a partition that it has kept, and stops no further node once a
+queue has disappeared unannounced.
 
 *--cluster*
 	@help. If no node is running, those that stopped

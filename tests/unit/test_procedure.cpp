@@ -198,6 +198,27 @@ TEST_CASE("a failure that lasts is not tried a third time", "[procedure]")
     CHECK(work.taken.size() == 2);
 }
 
+TEST_CASE("no step is taken that shows an earlier one to have missed what it expected", "[procedure]")
+{
+    WorkScene scene;
+    auto first = step_of("restart");
+    auto second = first;
+    SECTION("it is the same step")
+    {
+        ScriptedWork work({first, second});
+        CHECK_THAT(procedure::run(work, scene.world()).stuck.value().reason, Contains("did not help"));
+        CHECK(work.taken.size() == 1);
+    }
+    SECTION("it discards what was kept")
+    {
+        first.expects.keeps = second.expects.discards = {"rabbit@b"};
+        second.node = "rabbit@b";
+        ScriptedWork work({first, second});
+        CHECK_THAT(procedure::run(work, scene.world()).stuck.value().reason, Contains("would discard it"));
+        CHECK(work.taken.size() == 1);
+    }
+}
+
 TEST_CASE("what is in doubt after a step ends the work", "[procedure]")
 {
     WorkScene scene;

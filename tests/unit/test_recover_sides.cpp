@@ -451,15 +451,19 @@ TEST_CASE("given-up nodes get pods again only with new claims", "[recover]")
     CHECK_THAT(advice_of(facts), Contains("target_cluster_size_hint"));
 }
 
-TEST_CASE("a step that keeps failing ends the recovery with its reason", "[recover]")
+TEST_CASE("a step that did not help gives way to a stronger one, and that to its error", "[recover]")
 {
     auto facts = test::well_cluster();
+    facts.settled = true;
+    facts.census->groups = {test::group_on(recover::ReplicaGroup::Kind::quorum, {k_a, k_b, k_c}, "q")};
     facts.census->groups.front().members.back().state = recover::Replica::State::stopped;
     recover::Tried tried;
-    tried.failing[{"restore", k_c}] = "no majority";
-    auto const next = recover::next_step(facts, {}, tried);
-    REQUIRE(std::holds_alternative<recover::Stuck>(next));
-    CHECK(std::get<recover::Stuck>(next).reason.ends_with("has failed twice: no majority"));
+    for (auto const* const code : {"restore", "renew"}) {
+        auto const step = std::get<recover::Step>(recover::next_step(facts, {}, tried));
+        CHECK(step.code == code);
+        tried.add(step, {}, "no majority");
+    }
+    CHECK(std::get<recover::Stuck>(recover::next_step(facts, {}, tried)).reason.ends_with("did not help: no majority"));
 }
 
 TEST_CASE("an empty node is not started while the cluster lacks another member for a majority", "[recover]")

@@ -86,7 +86,7 @@ procedure::Decision Joining::complete_members(std::vector<std::string> const& ru
     if (facts.census && !step) {
         return procedure::Done{};
     }
-    if (step && m_lookout.tried().times(step->code, m_joiner) < k_attempts) {
+    if (step && !m_lookout.tried().expectations.was_in_vain(*step)) {
         return *step;
     }
     return procedure::Stuck{

@@ -38,6 +38,13 @@ struct LostQueue {
     std::optional<std::set<std::pair<std::string, std::string>>> bindings{};
 };
 
+/// What a step is to achieve, besides that its reason goes away and that it loses no more than it says.
+struct Expectation {
+    std::set<std::string> keeps{};    ///< nodes whose data goes on
+    std::set<std::string> discards{}; ///< nodes whose data gives way
+    int tries = 1;                    ///< more, if the broker may put it off while another change is under way
+};
+
 /// One thing to do, by commands that follow each other.
 struct Step {
     std::string code; ///< stable: "start", "replace", ...
@@ -53,6 +60,7 @@ struct Step {
     bool lists_queues_again = false;         ///< between a stop and a removal: see recover::run_step()
     /// Vhost and name of queues that have no process, and so lose nothing when their node stops.
     std::set<std::pair<std::string, std::string>> dead_queues = {};
+    Expectation expects = {};
 };
 
 struct Done {};

@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/stop.hpp"
+#include "procedure/expectations.hpp"
 #include "runner/restart.hpp"
 #include "runner/tool.hpp"
 
@@ -16,6 +17,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto k_pause = 1s;
+constexpr auto k_pause_before_repeat = 4s;
 constexpr auto k_quick_answer = 1s; ///< nothing has changed since the question
 
 class Procedure {
@@ -27,8 +29,8 @@ public:
         while (!m_outcome.stuck) {
             m_world.stop.throw_if_requested();
             auto decision = m_work.next();
-            if (auto* const step = std::get_if<Step>(&decision)) {
-                add_costs(*step, m_world);
+            if (auto const* const step = std::get_if<Step>(&decision)) {
+                decision = checked(*step);
             }
             if (auto const* const wait = std::get_if<Wait>(&decision)) {
                 throw_if_late(m_world, wait->reason);
@@ -58,6 +60,19 @@ public:
     }
 
 private:
+    Decision checked(Step step)
+    {
+        auto objection = m_expectations.objection_to(step);
+        if (!objection && !m_outcome.taken.empty() && (!step.loss.empty() || !nodes_stopped_by(step).empty())) {
+            objection = m_work.unannounced_loss();
+        }
+        if (objection) {
+            return *objection;
+        }
+        add_costs(step, m_world);
+        return step;
+    }
+
     bool is_agreed(Step const& step) const
     {
         return m_agreed && m_agreed->code == step.code && m_agreed->node == step.node && m_agreed->loss == step.loss &&
@@ -86,6 +101,9 @@ private:
 
     void take(Step const& step)
     {
+        if (m_expectations.repeats(step) > 0) {
+            m_world.clock.sleep_until(m_world.clock.now() + k_pause_before_repeat, m_world.stop);
+        }
         throw_if_late(m_world, fmt::format("{}: {}", step.node, step.reason));
         if (m_world.prepares) {
             m_world.prepares(step);
@@ -117,6 +135,7 @@ private:
         if (problem.empty() || step.finishing) {
             m_failures = 0;
             m_outcome.taken.push_back({step, problem});
+            m_expectations.add(step, problem);
             m_work.ended(step);
         } else {
             pause();
@@ -170,6 +189,7 @@ private:
     std::optional<Step> m_agreed;                        ///< the last step with a loss that was agreed to
     int m_failures = 0;                                  ///< one after the other
     std::map<std::string, base::TimePoint> m_first_seen; ///< of each problem
+    Expectations m_expectations;
     Outcome m_outcome;
 };
 
@@ -216,7 +236,7 @@ void throw_if_late(World const& world, std::string const& reason)
     }
 }
 
-void run_commands(std::vector<Command> const& commands, World const& world, base::Stop const& stop)
+std::string run_commands(std::vector<Command> const& commands, World const& world, base::Stop const& stop)
 {
     std::set<std::string> stopped;
     for (auto const& command : commands) {
@@ -227,6 +247,7 @@ void run_commands(std::vector<Command> const& commands, World const& world, base
             runner::require_restartable(world.runner, command.node, world.clock.now() + command.time, stop);
         }
     }
+    std::string output;
     for (auto const& command : commands) {
         auto const deadline = world.clock.now() + command.time;
         if (auto const* const act = std::get_if<runner::Act>(&command.what)) {
@@ -239,9 +260,10 @@ void run_commands(std::vector<Command> const& commands, World const& world, base
             runner::require_success(world.runner.run_offline(command.node, job, stop), command.node, job.argv,
                                     world.runner.describe_offline(command.node, job.argv));
         } else {
-            runner::run_well(world.runner, command.node, job, stop);
+            output = runner::run_well(world.runner, command.node, job, stop);
         }
     }
+    return output;
 }
 
 } // namespace rmqha::procedure

@@ -66,11 +66,14 @@ public:
     virtual std::optional<Stuck> take(Step const& step) = 0;
     /// It was taken; a finishing one may have failed.
     virtual void ended(Step const& /*step*/) {}
+    /// Asked after next(), before a step that destroys something: what the last step has lost without announcing it.
+    virtual std::optional<Stuck> unannounced_loss() { return std::nullopt; }
 };
 
 /// Goes from decision to decision until all is done or a person is needed. What was agreed to must still be the next
-/// step after the answer. Throws what a step ended with at its last attempt; Error(timeout) at the deadline; and
-/// Interrupted. Nothing is undone then: the same again goes on from there.
+/// step after the answer, and no step is taken against the Expectations of those before it. Throws what a step ended
+/// with at its last attempt; Error(timeout) at the deadline; and Interrupted. Nothing is undone then: the same again
+/// goes on from there.
 Outcome run(Work& work, World const& world);
 
 /// Adds what World::completes and World::costs_others know of the step.
@@ -85,7 +88,7 @@ std::set<std::string> nodes_stopped_by(Step const& step);
 /// Throws Error(timeout) at the deadline, with what was the matter then.
 void throw_if_late(World const& world, std::string const& reason);
 
-/// Runs them one after the other. Throws Error at the first that fails.
-void run_commands(std::vector<Command> const& commands, World const& world, base::Stop const& stop);
+/// Runs them one after the other, and returns the last output. Throws Error at the first that fails.
+std::string run_commands(std::vector<Command> const& commands, World const& world, base::Stop const& stop);
 
 } // namespace rmqha::procedure

@@ -144,7 +144,7 @@ std::optional<Step> restore_beside(Facts const& facts, std::string const& node, 
         return std::nullopt;
     }
     for (auto const* const peer : facts.serving(node)) {
-        if (auto step = restore_step(*facts.census, peer->name); step && tried.times(step->code, peer->name) < 2) {
+        if (auto step = restore_step(*facts.census, peer->name); step && !tried.expectations.was_in_vain(*step)) {
             return step;
         }
     }

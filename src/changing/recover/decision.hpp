@@ -1,6 +1,7 @@
 #pragma once
 
 #include "procedure/decision.hpp"
+#include "procedure/expectations.hpp"
 #include "procedure/journal.hpp"
 #include "recover/classification.hpp"
 
@@ -43,10 +44,11 @@ struct Tried {
     /// there.
     std::set<std::string> renewed;
     std::map<std::pair<std::string, std::string>, int> counts; ///< of the steps that this very process has taken
-    std::map<std::pair<std::string, std::string>, std::string> failing{}; ///< steps that fail again, and why
+    procedure::Expectations expectations{};
 
     void add(std::string const& code, std::string const& node, std::optional<logs::Time> booted);
-    void add(Step const& step, std::optional<logs::Time> booted);
+    /// `said`: see Expectations::add().
+    void add(Step const& step, std::optional<logs::Time> booted, std::string const& said = {});
     /// A step that fails may have stopped a node that was started before.
     void add_failure(Step const& step);
     /// Adds what an interrupted recovery has written down.

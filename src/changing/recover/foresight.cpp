@@ -104,8 +104,8 @@ void serve_with_peers(Facts& facts, Node& node)
 bool fails_again(Node const& node)
 {
     auto const& trouble = node.life.trouble;
-    return trouble && (trouble->kind == logs::Kind::database_corrupt || trouble->kind == logs::Kind::cluster_disagrees ||
-                       node.life.has_schema_conflict);
+    return trouble && (trouble->kind == logs::Kind::database_corrupt ||
+                       trouble->kind == logs::Kind::cluster_disagrees || node.life.has_schema_conflict);
 }
 
 /// What only a boot will show. `first`: the facts that were seen.
@@ -120,6 +120,8 @@ std::string condition_of(Step const& step, Facts const& first, Tried const& trie
         conditions.emplace_back("its boot fails again");
     } else if (step.code == "join" && tried.started.contains(step.node)) {
         conditions.emplace_back("it does not find its peers by itself");
+    } else if (step.code == "restore") {
+        conditions.emplace_back("its data is not damaged; else the step \"renew\" replaces that of a quorum queue");
     } else if (step.code == "sync" && !tried.started.empty()) {
         conditions.emplace_back("they do not synchronise by themselves");
     }
@@ -134,7 +136,8 @@ void start(Facts& facts, Node& node)
     if (fails_again(node)) {
         node.life.booted = node.life.booted.value_or(logs::Time{}) + std::chrono::microseconds(1); // as before
         node.process = ProcessState::stopped;
-    } else if (auto const state = classify(facts, node); state.lacks_cluster_data() && state.membership != Membership::unknown) {
+    } else if (auto const state = classify(facts, node);
+               state.lacks_cluster_data() && state.membership != Membership::unknown) {
         serve_alone(node);
     } else {
         serve_with_peers(facts, node);
@@ -146,10 +149,9 @@ void expect_in_groups(Facts& facts, Step const& step, Tried const& tried)
     auto const& node = step.node;
     if (auto const removal = removal_in(step)) {
         for (auto& group : facts.census->groups) {
-            std::erase_if(group.members,
-                          [&](Replica const& member) {
-                              return group.kind != ReplicaGroup::Kind::metadata && member.node == node;
-                          });
+            std::erase_if(group.members, [&](Replica const& member) {
+                return group.kind != ReplicaGroup::Kind::metadata && member.node == node;
+            });
             if (group.members.empty()) { // it is declared again
                 group.members.push_back({.node = removal->peer, .state = Replica::State::leader});
             }

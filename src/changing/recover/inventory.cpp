@@ -102,6 +102,19 @@ void add_expectations(Facts& facts, Inventory const& inventory)
     }
 }
 
+std::vector<ReplicaGroup const*> vanished_queues(Inventory const& inventory, Census const& before, Facts const& now)
+{
+    if (!now.census || !now.census->has_queues || !is_cluster_serving(now)) {
+        return {};
+    }
+    auto const current = now.census->queues();
+    return before.where([&](ReplicaGroup const& queue) {
+        auto const entry = inventory.queues.find(queue.key());
+        return queue.is_queue() && entry != inventory.queues.end() && !entry->second.loss &&
+               !queue.details.is_temporary && !current.contains(queue.key());
+    });
+}
+
 std::vector<Binding> missing_bindings(ReplicaGroup const& before, ReplicaGroup const& now)
 {
     std::vector<Binding> missing;

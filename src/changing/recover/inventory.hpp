@@ -29,6 +29,10 @@ void add_step(Inventory& inventory, Facts const& facts, Step const& step);
 /// queue that has fewer than before, as its declared size. Pure.
 void add_expectations(Facts& facts, Inventory const& inventory);
 
+/// The queues of the inventory that the census `before` a step had, that are gone now, and that no step has named.
+/// Pure.
+std::vector<ReplicaGroup const*> vanished_queues(Inventory const& inventory, Census const& before, Facts const& now);
+
 /// Those of `before` that `now` lacks. Pure.
 std::vector<Binding> missing_bindings(ReplicaGroup const& before, ReplicaGroup const& now);
 

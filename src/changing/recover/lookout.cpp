@@ -1,6 +1,7 @@
 #include "recover/lookout.hpp"
 
 #include "base/error.hpp"
+#include "logs/words.hpp"
 #include "recover/look.hpp"
 #include "recover/look_around.hpp"
 #include "recover/removal.hpp"
@@ -54,13 +55,11 @@ void Lookout::add_unlisted_queues(Facts& facts) const
 void Lookout::run(Step const& step)
 {
     try {
-        run_step(step, m_world, m_world.stop);
+        constexpr std::size_t k_longest_output = 300;
+        m_said = logs::first_words(run_step(step, m_world, m_world.stop), k_longest_output);
     } catch (base::Error const& error) {
-        auto const now = m_world.clock.now();
+        m_said = error.what();
         m_tried.add_failure(step);
-        if (now - m_failures.try_emplace(error.what(), now).first->second >= procedure::k_passing_failure) {
-            m_tried.failing[{step.code, step.node}] = error.what();
-        }
         throw;
     }
 }
@@ -113,7 +112,7 @@ void Lookout::notice_crash_loop(Node& node)
 
 void Lookout::ended(Step const& step)
 {
-    m_tried.add(step, m_booted[step.node]);
+    m_tried.add(step, m_booted[step.node], std::exchange(m_said, {}));
     m_gone.erase(step.node);
     auto const run = m_runs.find(step.node);
     m_watches[step.node] = run == m_runs.end() ? runner::CrashWatch() : runner::CrashWatch(run->second);

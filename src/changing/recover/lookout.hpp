@@ -39,7 +39,7 @@ public:
     Decision decide(Facts& facts, std::function<Decision()> const& decision_of_facts, HealthCheck const& health);
 
     void ended(Step const& step); ///< it was taken
-    /// As run_step(). Notes in Tried::failing a step that has failed in the same way before, and not just a moment ago.
+    /// As run_step(). Keeps what it has said for ended().
     void run(Step const& step);
     Tried const& tried() const noexcept { return m_tried; }
     base::TimePoint look_until() const { return recover::look_until(m_world); }
@@ -54,7 +54,7 @@ private:
     std::set<std::string> m_gone;              ///< nodes whose process has surely ended since they were started
     std::map<std::string, std::string> m_runs; ///< of nodes on hosts, at the last look
     std::map<std::string, runner::CrashWatch> m_watches; ///< of nodes that do not serve, since their last step
-    std::map<std::string, base::TimePoint> m_failures;   ///< when each problem was first seen
+    std::string m_said;
     std::optional<base::TimePoint> m_stuck_since;
 };
 

@@ -58,7 +58,8 @@ std::optional<Decision> step_for_mirrors(Facts const& facts, Tried const& tried)
                     .loss = {},
                     .commands = {{node, erlang::eval_command(erlang::k_add_mirrors)}},
                     .finishing = true,
-                    .is_checked = true};
+                    .is_checked = true,
+                    .expects = {.tries = k_attempts}};
     }
     auto const short_ones = unsynced_where(facts, [](UnsyncedQueue const& queue) { return queue.is_short(); });
     if (!short_ones.empty() && tried.times("sync", node) < k_attempts) {
@@ -70,7 +71,8 @@ std::optional<Decision> step_for_mirrors(Facts const& facts, Tried const& tried)
                                                              {std::to_string(UnsyncedQueue::k_most_messages),
                                                               std::to_string(UnsyncedQueue::k_most_bytes)})}},
                     .finishing = true,
-                    .is_checked = true};
+                    .is_checked = true,
+                    .expects = {.tries = k_attempts}};
     }
     auto const busy = unsynced_where(facts, [](UnsyncedQueue const& queue) { return !queue.messages; });
     return busy.empty()

@@ -98,6 +98,9 @@ std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wan
               .reason = reason,
               .loss = fmt::format("changes and messages made only on {} since then", fmt::join(losers, ", ")),
               .commands = {}};
+    for (auto const* const node : serving) {
+        (contains(losers, node->name) ? step.expects.discards : step.expects.keeps).insert(node->name);
+    }
     for (auto const act : {runner::Act::stop, runner::Act::start}) {
         for (auto const& name : losers) {
             step.commands.push_back({name, act});

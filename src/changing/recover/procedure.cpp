@@ -49,6 +49,9 @@ public:
     std::optional<Stuck> take(Step const& step) override
     {
         m_file.record(m_facts, step);
+        if (m_facts.census) {
+            m_before = *m_facts.census;
+        }
         m_facts.stamp.clear();
         m_lookout.run(step);
         return std::nullopt;
@@ -59,6 +62,18 @@ public:
         m_lookout.ended(step);
         m_current = step.finishing; // those change only the census
         m_awaited = step.code == "start" ? step.node : "";
+    }
+
+    std::optional<Stuck> unannounced_loss() override
+    {
+        auto const gone = vanished_queues(m_file.inventory(), m_before, m_facts);
+        if (gone.empty()) {
+            return std::nullopt;
+        }
+        return Stuck{gone.front()->members.front().node, "gone since the last step, unannounced: " + labels_of(gone),
+                     "Nothing more was done. If a client has deleted that, run the same command again. Otherwise, a "
+                     "node that is "
+                     "still to be restarted may have it: rmqha queue list --all-vhosts --node ADDRESS"};
     }
 
     Outcome outcome(procedure::Outcome steps)
@@ -126,8 +141,9 @@ private:
     Lookout m_lookout;
     InventoryFile m_file;
     Facts m_facts;
-    bool m_current = false; ///< nothing has changed since the last look
-    std::string m_awaited;  ///< the node that is waited for; empty: none
+    Census m_before{.groups = {}}; ///< at the last step
+    bool m_current = false;        ///< nothing has changed since the last look
+    std::string m_awaited;         ///< the node that is waited for; empty: none
 };
 
 } // namespace

@@ -40,11 +40,10 @@ std::vector<ReplicaGroup const*> unannounced_queues(Step const& step, Census con
     return queues;
 }
 
-void run_step(Step const& step, procedure::World const& world, base::Stop const& stop)
+std::string run_step(Step const& step, procedure::World const& world, base::Stop const& stop)
 {
     if (!step.lists_queues_again) {
-        procedure::run_commands(step.commands, world, stop);
-        return;
+        return procedure::run_commands(step.commands, world, stop);
     }
     auto const removal = removal_in(step).value();
     auto const rest = std::next(std::ranges::find_if(step.commands, [&](Command const& command) {
@@ -61,7 +60,7 @@ void run_step(Step const& step, procedure::World const& world, base::Stop const&
                                           : fmt::format("a client has just declared or bound {}", labels_of(queues))),
                           "Run the same command again, or bring the node back: rmqha failover recover " + removal.node);
     }
-    procedure::run_commands({rest, step.commands.end()}, world, stop);
+    return procedure::run_commands({rest, step.commands.end()}, world, stop);
 }
 
 } // namespace rmqha::recover

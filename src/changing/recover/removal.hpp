@@ -10,8 +10,8 @@ namespace rmqha::recover {
 /// their bindings. Pure.
 std::vector<ReplicaGroup const*> unannounced_queues(procedure::Step const& step, Census const& census);
 
-/// Runs the step's commands, and throws as procedure::run_commands(). With Step::lists_queues_again, takes a census
+/// Runs the step's commands as procedure::run_commands(). With Step::lists_queues_again, takes a census
 /// once that node has stopped, and throws Error before the removal unless it shows that all queues were announced.
-void run_step(procedure::Step const& step, procedure::World const& world, base::Stop const& stop);
+std::string run_step(procedure::Step const& step, procedure::World const& world, base::Stop const& stop);
 
 } // namespace rmqha::recover

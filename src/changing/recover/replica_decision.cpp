@@ -21,7 +21,7 @@ using GroupKind = ReplicaGroup::Kind;
 using ReplicaState = Replica::State;
 
 constexpr std::size_t k_names_in_pattern = 100; ///< of 255 bytes each, within the limits of PCRE and of one argument
-constexpr int k_replica_attempts = 5;           ///< a group takes one change of its members at a time
+constexpr int k_member_tries = 3;               ///< a group takes one change of its members at a time
 
 template <typename Test>
 Groups groups_where(Census const& census, Test test)
@@ -54,7 +54,8 @@ Step grow_step(Groups const& lacking, std::string const& node)
               .loss = {},
               .commands = {},
               .finishing = true,
-              .is_checked = true};
+              .is_checked = true,
+              .expects = {.tries = k_member_tries}};
     std::map<std::string, std::vector<std::vector<std::string>>> batches; // by vhost
     for (auto const* const group : lacking) {
         if (group->kind == GroupKind::quorum) {
@@ -83,6 +84,33 @@ Step grow_step(Groups const& lacking, std::string const& node)
     return step;
 }
 
+/// The quorum queues whose member on this node does not run, and that work without it.
+Groups sound_without(Census const& census, std::string const& node)
+{
+    return groups_where(census, [&](ReplicaGroup const& group) {
+        auto const* const member = group.on(node);
+        auto const working = std::ranges::count_if(
+            group.members, [](Replica const& one) { return one.state >= ReplicaState::follower; });
+        return group.kind == GroupKind::quorum && member != nullptr && member->state == ReplicaState::stopped &&
+               group.has_leader() && 2 * working > std::ssize(group.members);
+    });
+}
+
+/// The leader has every confirmed message, so the damaged replica holds nothing that is needed.
+Step renew_step(Groups const& queues, std::string const& node)
+{
+    auto step = grow_step(queues, node);
+    step.code = "renew";
+    step.reason = "cannot start its replica of " + labels_of(queues);
+    step.expects = {};
+    for (auto const* const queue : queues) {
+        step.commands.insert(step.commands.begin(),
+                             {node, base::tool_argv({"rabbitmq-queues", "delete_member", "--vhost", queue->vhost},
+                                                    {queue->name, node})});
+    }
+    return step;
+}
+
 std::string leaderless_remedy(Groups const& groups)
 {
     auto const lone = std::ranges::find_if(
@@ -94,6 +122,24 @@ std::string leaderless_remedy(Groups const& groups)
                        "declare it again: rmqha queue delete --vhost {} -- {}",
                        (*lone)->members.front().node, label_of(**lone), base::shell_word((*lone)->vhost),
                        base::shell_word((*lone)->name));
+}
+
+std::string remedy_for_members(Census const& census, std::string const& node)
+{
+    auto const down = groups_where(census, [&](ReplicaGroup const& group) {
+        auto const* const member = group.on(node);
+        return group.kind == GroupKind::quorum && !group.has_leader() && member != nullptr &&
+               member->state == ReplicaState::stopped;
+    });
+    if (down.empty()) {
+        return "See why: rmqha failover diagnose";
+    }
+    if (std::ranges::any_of(down, [](auto const* group) { return group->members.size() == 1; })) {
+        return leaderless_remedy(down);
+    }
+    return fmt::format("The other replicas have no majority. To go on from them, stop {0}, and give up its data: rmqha "
+                       "failover recover --lost {0}",
+                       node);
 }
 
 /// What keeps a group from working with all the members that it has.
@@ -140,7 +186,8 @@ std::vector<Step> steps_for_groups(Facts const& facts, std::vector<std::string> 
     std::vector<Step> steps;
     for (auto const& node : nodes_in_service(facts)) {
         if (auto step = restore_step(*facts.census, node)) {
-            steps.push_back(*std::move(step));
+            auto const damaged = tried.expectations.was_in_vain(*step) ? sound_without(*facts.census, node) : Groups{};
+            steps.push_back(damaged.empty() ? *std::move(step) : renew_step(damaged, node));
         }
     }
     for (auto const& node : growing) {
@@ -166,21 +213,14 @@ std::optional<Decision> step_for_groups(Facts const& facts, std::vector<std::str
     }
     auto const steps = steps_for_groups(facts, growing, tried);
     for (auto const& step : steps) {
-        if (tried.times(step.code, step.node) < k_replica_attempts && !tried.failing.contains({step.code, step.node})) {
+        if (!tried.expectations.was_in_vain(step)) {
             return step;
         }
     }
-    for (auto const& step : steps) {
-        if (auto const failure = tried.failing.find({step.code, step.node}); failure != tried.failing.end()) {
-            return Stuck{
-                step.node,
-                fmt::format("{}, and the step \"{}\" has failed twice: {}", step.reason, step.code, failure->second),
-                "Check the node's log, and run the same command again."};
-        }
-    }
     if (!steps.empty()) {
+        auto const& node = steps.front().node;
         return wait_or_stuck(
-            facts, {steps.front().node, steps.front().reason, "Check the node's log, and run the same command again."});
+            facts, {node, tried.expectations.failure_of(steps.front()), remedy_for_members(*facts.census, node)});
     }
     return wait_for_groups(facts, nodes_in_service(facts));
 }
@@ -205,6 +245,9 @@ std::optional<Step> restore_step(Census const& census, std::string const& node)
               .commands = {},
               .finishing = true,
               .is_checked = true};
+    if (!std::ranges::all_of(stopped, &ReplicaGroup::is_queue)) {
+        step.expects.tries = k_member_tries;
+    }
     if (has_kind(stopped, GroupKind::quorum)) {
         step.commands.push_back({node, erlang::eval_command(erlang::k_restore_quorum_members)});
     }

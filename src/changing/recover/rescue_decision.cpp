@@ -212,7 +212,9 @@ std::optional<Step> mnesia_boot_step(Facts const& facts, Facts const& survivors,
     }
     auto step_options = options;
     step_options.backup = options.backup && !was_forced(tried); // a second copy would overwrite the first
-    return force_mnesia_boot(facts, step_options, *latest);
+    auto step = force_mnesia_boot(facts, step_options, *latest);
+    step.expects.tries = k_most_forced_boots;
+    return step;
 }
 
 std::optional<Stuck> stuck_at_release(Facts const& survivors, RescuePlan const& plan)

@@ -24,8 +24,9 @@ void Tried::add(std::string const& code, std::string const& node, std::optional<
     }
 }
 
-void Tried::add(Step const& step, std::optional<logs::Time> booted)
+void Tried::add(Step const& step, std::optional<logs::Time> booted, std::string const& said)
 {
+    expectations.add(step, said);
     add(step.code, step.node, booted);
     for (auto const& node : step.code == "restart" ? procedure::nodes_stopped_by(step) : std::set<std::string>{}) {
         steps.emplace(step.code, node); // the other losers of a partition
