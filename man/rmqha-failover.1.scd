@@ -503,6 +503,9 @@ possible steps:
 	changes made on that node alone are lost. The largest side goes on. With *--cluster*, all other nodes stop, also any
 	that was started during the partition, and only then start again.
 
+*kill*
+	The node has not answered for three minutes, and neither its peers nor clients reach it. It is killed after a question, and started again.
+
 *revive*
 	The node that you named is in maintenance: it is revived, and accepts clients again.
 
@@ -574,6 +577,10 @@ Steps that lose data name the queues and ask first. With *--yes*, a step that lo
 as they are known, with the commands to run them by hand, and what it would wait for. A step that depends on a boot
 says what it assumes. Problems that need an operator are reported with a remedy, and the exit code is 1: a full disk, a
 port used by another process, an unreachable host, files that belong to root, or a host that was renamed.
+
+A wait lasts as long as it makes progress: the node logs something new, or reads or writes data. After 30 seconds without, the nodes
+that do not see each other try to resolve each other's names and to connect; if that fails, *recover* says so and exits with 1. So does a
+dry run. After three minutes, or ten for a pod that has not started, it ends with what the node's log shows.
 
 A running node whose tools do not answer may only be busy, so *recover* waits for it. *recover* first asks the brokers
 which nodes serve clients. Those nodes never count as lost, whatever their hosts report.
@@ -802,6 +809,9 @@ The causes have these codes:
 
 *CLUSTER-DISAGREES*
 	A node that was removed, or whose peer was reset, tries to come back as a member.
+
+*PEER-UNREACHABLE*
+	A booting node cannot resolve the name of a peer that is running, or connect to its port. Only without _FILE_.
 
 *PEERS-MISSING*
 	A node waits for others that stopped after it, or for a majority of the metadata store (Khepri). From RabbitMQ 4.2

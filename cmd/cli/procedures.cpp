@@ -3,6 +3,7 @@
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/typed_hints.hpp"
 
+#include "incident/recent_causes.hpp"
 #include "maintenance/step_costs.hpp"
 #include "output/wait_reporter.hpp"
 #include "procedure/lock.hpp"
@@ -51,6 +52,11 @@ void run_procedure(Context& context, ProcedureOptions const& options,
                            .journal = &options.journal,
                            .subject = options.subject,
                            .dry_run = options.dry_run};
+    world.diagnosis = [&](std::string const& node) {
+        console.progress("reading the log of " + node);
+        return incident::recent_causes(options.runner, node,
+                                       {context.clock.now() + std::chrono::minutes(1), context.stop});
+    };
     if (options.plan_of) {
         world.agrees = [&](procedure::Step const& step) {
             for (auto const& queue : step.lost_queues) {

@@ -117,7 +117,7 @@ ExitCode bring_back(Context& context, RecoverRequest& request, procedure::World 
         auto const outcome = recover::recover(request.nodes, request.wanted, world, health);
         return answer(context, report_of(outcome, request.what, world.runner), request.doubts);
     }
-    auto const facts = recover::look_ahead(request.nodes, world);
+    auto const facts = recover::look_ahead(request.nodes, request.wanted, world);
     auto const tried = recover::unfinished(*world.journal, context.clock.wall());
     RecoveryReport report{.what = request.what, .dry_run = true, .entries = {}, .stuck = {}, .facts = facts};
     add_decisions(report, recover::plan_recovery(facts, request.wanted, tried, world), world.runner);

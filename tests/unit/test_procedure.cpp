@@ -96,7 +96,8 @@ struct WorkScene {
 TEST_CASE("steps are taken, waited for, and written down", "[procedure]")
 {
     WorkScene scene;
-    ScriptedWork work({step_of("start"), procedure::Wait{"rabbit@a", "it is starting"}, step_of("join")});
+    ScriptedWork work({step_of("start"), procedure::Wait{"rabbit@a", "it is starting", procedure::Progress("boot")},
+                       step_of("join")});
     auto const outcome = procedure::run(work, scene.world());
     CHECK(outcome.done());
     CHECK(work.taken == Lines{"start", "join"});
@@ -217,6 +218,24 @@ TEST_CASE("no step is taken that shows an earlier one to have missed what it exp
         CHECK_THAT(procedure::run(work, scene.world()).stuck.value().reason, Contains("would discard it"));
         CHECK(work.taken.size() == 1);
     }
+}
+
+TEST_CASE("a wait ends when its counters only go round, and lasts while they rise", "[procedure]")
+{
+    WorkScene scene;
+    auto const period = GENERATE(7U, 1000U);
+    std::deque<Decision> waits;
+    for (unsigned number = 0; number < 400; ++number) {
+        procedure::Progress progress("boot");
+        progress.counters["lines"] = number % period;
+        waits.emplace_back(procedure::Wait{"rabbit@a", "it is starting", progress});
+    }
+    ScriptedWork work(waits);
+    auto world = scene.world();
+    world.diagnosis = [](std::string const& node) { return node + " is in a loop\n"; };
+    auto const stuck = procedure::run(work, world).stuck;
+    REQUIRE(stuck.has_value() == (period == 7));
+    CHECK((!stuck || stuck->remedy.starts_with("rabbit@a is in a loop")));
 }
 
 TEST_CASE("what is in doubt after a step ends the work", "[procedure]")

@@ -115,7 +115,7 @@ TEST_CASE("pods in order are a deadlock only if the first cannot boot alone", "[
     CHECK_THAT(advice_of(facts), Contains("OrderedReady") && Contains("k replace --force --cascade=orphan"));
     facts.node(k_a).outlived_by = std::vector<std::string>{k_a};
     CHECK(!recover::stuck_at_obstacle(facts, {}));
-    CHECK(recover::wait_for_pod(facts, facts.node(k_b)).value_or(recover::Wait{}).reason ==
+    CHECK(recover::wait_for_pod(facts, facts.node(k_b)).value().reason ==
           "Kubernetes creates pod mq-1 when mq-0 is ready");
 }
 

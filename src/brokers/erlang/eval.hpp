@@ -66,5 +66,6 @@ extern Script const k_shrink_quorum_queues;
 extern Script const k_shrink_streams;
 extern Script const k_sync_mirrors;
 extern Script const k_transfer_leadership;
+extern Script const k_try_peers;
 
 } // namespace rmqha::erlang

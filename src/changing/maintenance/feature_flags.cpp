@@ -236,7 +236,8 @@ procedure::Decision enable_flags_step(FlagFacts const& facts, std::vector<std::s
             bool const lags = flag.state == "enabled" && recover::contains(first.members, node->name) &&
                               there != node->feature_flags.end() && !there->second;
             if (lags || flag.state == "state_changing") {
-                return procedure::Wait{node->name, fmt::format("{} is enabling {}", node->name, flag.name)};
+                return procedure::Wait{node->name, fmt::format("{} is enabling {}", node->name, flag.name),
+                                       procedure::Progress(node->name + flag.name, std::chrono::minutes(10))};
             }
         }
     }

@@ -99,7 +99,7 @@ private:
             return *objection;
         }
         if (m_world.clock.now() - asked > k_election_time) {
-            return procedure::Wait{step.node, "checking the cluster again"};
+            return procedure::Wait{step.node, "checking the cluster again", procedure::Progress::limited()};
         }
         m_facts.replicas = safety::replicas_of(m_facts.brokers.snapshot);
         return step;
@@ -175,7 +175,7 @@ private:
         if (now - m_held_since >= patience || is_gone(why.node)) {
             return m_facts.stopped.contains(why.node) ? why_not_back(why) : why;
         }
-        return procedure::Wait{why.node, fmt::format("{}: {}", why.node, why.reason)};
+        return procedure::Wait{why.node, fmt::format("{}: {}", why.node, why.reason), procedure::Progress::limited()};
     }
 
     /// A node that was started, and whose process has ended since, or fails whenever it is restarted.

@@ -1,6 +1,7 @@
 #include "membership/dissolve.hpp"
 
 #include "membership/forget.hpp"
+#include "recover/stall.hpp"
 
 #include <fmt/format.h>
 
@@ -72,7 +73,7 @@ procedure::Decision dissolve_step(recover::Facts const& facts, std::string const
                          "Bring it back first, so that it can leave cleanly: rmqha failover recover --cluster"};
         }
         if (node.life.state == recover::Life::State::boots && !node.serves) {
-            return procedure::Wait{node.name, node.name + " is starting"};
+            return procedure::Wait{node.name, node.name + " is starting", recover::progress_of(node)};
         }
         if (other != nullptr) {
             if (auto const stuck = without_majority(*other, node.name)) {

@@ -2,6 +2,7 @@
 
 #include "base/units.hpp"
 #include "erlang/eval.hpp"
+#include "recover/stall.hpp"
 #include "safety/losses.hpp"
 
 #include <fmt/format.h>
@@ -171,7 +172,7 @@ procedure::Decision shrink_step(ForgetFacts const& facts, Node const& peer, reco
         return procedure::Done{};
     }
     if (facts.remains && facts.just_changed) {
-        return procedure::Wait{leaver, "queues still list it as a member"};
+        return procedure::Wait{leaver, "queues still list it as a member", procedure::Progress::limited()};
     }
     if (tried.contains("shrink", leaver)) {
         return facts.remains
@@ -267,7 +268,8 @@ procedure::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wa
         return shrink_step(facts, *peer, tried);
     }
     if (tried.contains("leave", leaver.name)) {
-        return procedure::Wait{leaver.name, fmt::format("{} still lists it as a member", peer->name)};
+        return procedure::Wait{leaver.name, fmt::format("{} still lists it as a member", peer->name),
+                               procedure::Progress("listed")};
     }
     if (auto const stuck = without_majority(*peer, leaver.name)) {
         return *stuck;
@@ -280,7 +282,7 @@ procedure::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wa
         return Stuck{leaver.name, "its process is paused", "Resume it first:", {{leaver.name, runner::Act::resume}}};
     }
     if (leaver.process == runner::ProcessState::running && leaver.life.state == recover::Life::State::boots) {
-        return procedure::Wait{leaver.name, leaver.name + " is starting"};
+        return procedure::Wait{leaver.name, leaver.name + " is starting", recover::progress_of(leaver)};
     }
     if (auto const stuck = objection_of(facts, *peer); stuck && !wanted.force) {
         return *stuck;

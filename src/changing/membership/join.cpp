@@ -1,6 +1,7 @@
 #include "membership/join.hpp"
 
 #include "recover/replacement.hpp"
+#include "recover/stall.hpp"
 #include "release/features.hpp"
 
 #include <fmt/format.h>
@@ -114,7 +115,8 @@ procedure::Decision step_for_member(Node const& joiner, Node const& peer)
     return joiner.serves && contains(peer.running, joiner.name)
                ? procedure::Decision(procedure::Done{})
                : procedure::Wait{joiner.name,
-                                 fmt::format("{} and {} do not see each other yet", joiner.name, peer.name)};
+                                 fmt::format("{} and {} do not see each other yet", joiner.name, peer.name),
+                                 recover::progress_of(joiner)};
 }
 
 } // namespace

@@ -2,6 +2,7 @@
 
 #include "runner/runner.hpp"
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -64,10 +65,27 @@ struct Step {
 };
 
 struct Done {};
+/// How far that has come which is waited for. It has made progress when a counter is new, or higher than ever before.
+struct Progress {
+    static constexpr std::chrono::minutes k_usual_patience{3};
+
+    /// Of something that only goes from one named stage to the next.
+    explicit Progress(std::string stage, base::Duration limit = k_usual_patience)
+        : counters{{std::move(stage), 0}}, patience(limit)
+    {
+    }
+
+    /// Of a wait that its work ends in good time by itself.
+    static Progress limited() { return Progress("", base::Duration::max()); }
+
+    std::map<std::string, std::uint64_t> counters;
+    base::Duration patience; ///< without progress
+};
 /// Time will tell.
 struct Wait {
     std::string node; ///< at which to look
     std::string reason;
+    Progress progress;
 };
 /// A person has to do something first.
 struct Stuck {

@@ -2,7 +2,9 @@
 
 #include "base/error.hpp"
 #include "base/stop.hpp"
+#include "base/units.hpp"
 #include "procedure/expectations.hpp"
+#include "procedure/patience.hpp"
 #include "runner/restart.hpp"
 #include "runner/tool.hpp"
 
@@ -29,13 +31,16 @@ public:
         while (!m_outcome.stuck) {
             m_world.stop.throw_if_requested();
             auto decision = m_work.next();
+            if (auto const* const wait = std::get_if<Wait>(&decision)) {
+                decision = watched(*wait);
+            }
             if (auto const* const step = std::get_if<Step>(&decision)) {
                 decision = checked(*step);
             }
             if (auto const* const wait = std::get_if<Wait>(&decision)) {
                 throw_if_late(m_world, wait->reason);
                 m_world.waits(wait->reason);
-                pause();
+                pause(m_patience.pause(m_world.clock.now()));
             } else if (auto const* const stuck = std::get_if<Stuck>(&decision)) {
                 m_outcome.stuck = *stuck;
             } else if (auto const* const step = std::get_if<Step>(&decision)) {
@@ -60,6 +65,27 @@ public:
     }
 
 private:
+    Decision watched(Wait const& wait)
+    {
+        auto const verdict = m_patience.judge(wait.progress, m_world.clock.now());
+        if (verdict == Patience::Verdict::wait) {
+            return wait;
+        }
+        bool const is_over = verdict == Patience::Verdict::over;
+        auto decision =
+            m_work.inquire(wait, is_over).value_or(is_over ? Decision{Stuck{wait.node, wait.reason, ""}} : wait);
+        if (auto* const stuck = std::get_if<Stuck>(&decision); stuck != nullptr && is_over) {
+            auto const found = m_world.diagnosis ? m_world.diagnosis(stuck->node) : "";
+            stuck->reason =
+                fmt::format("no progress for {}: {}", base::format_duration(wait.progress.patience), stuck->reason);
+            stuck->remedy =
+                found + (stuck->remedy.empty()
+                             ? "To wait longer, run the same command again. To see more: rmqha failover diagnose"
+                             : stuck->remedy);
+        }
+        return decision;
+    }
+
     Decision checked(Step step)
     {
         auto objection = m_expectations.objection_to(step);
@@ -102,7 +128,7 @@ private:
     void take(Step const& step)
     {
         if (m_expectations.repeats(step) > 0) {
-            m_world.clock.sleep_until(m_world.clock.now() + k_pause_before_repeat, m_world.stop);
+            pause(k_pause_before_repeat);
         }
         throw_if_late(m_world, fmt::format("{}: {}", step.node, step.reason));
         if (m_world.prepares) {
@@ -136,13 +162,14 @@ private:
             m_failures = 0;
             m_outcome.taken.push_back({step, problem});
             m_expectations.add(step, problem);
+            m_patience = {};
             m_work.ended(step);
         } else {
-            pause();
+            pause(k_pause);
         }
     }
 
-    void pause() const { m_world.clock.sleep_until(m_world.clock.now() + k_pause, m_world.stop); }
+    void pause(base::Duration time) const { m_world.clock.sleep_until(m_world.clock.now() + time, m_world.stop); }
 
     void report(Step const& step, std::string const& problem) const
     {
@@ -190,6 +217,7 @@ private:
     int m_failures = 0;                                  ///< one after the other
     std::map<std::string, base::TimePoint> m_first_seen; ///< of each problem
     Expectations m_expectations;
+    Patience m_patience;
     Outcome m_outcome;
 };
 
@@ -232,7 +260,7 @@ void throw_if_late(World const& world, std::string const& reason)
 {
     if (world.clock.now() >= world.deadline) {
         throw base::Error(base::ExitCode::timeout, fmt::format("not {} in time: {}", world.done, reason),
-                          "Nothing is lost: run the same command again to continue. Allow more time with --deadline.");
+                          "Run the same command again to continue. Allow more time with --deadline.");
     }
 }
 

@@ -33,6 +33,8 @@ struct World {
     std::function<void()> restore = {};
     std::function<void(Step&)> completes = {};      ///< adds to a step before it is shown; may be null
     std::function<void(Step const&)> prepares = {}; ///< just before a step is taken; throws Error; may be null
+    /// What the logs say of a node that was waited for in vain, with a remedy; may be empty, or null.
+    std::function<std::string(std::string const& node)> diagnosis = {};
 };
 
 /// A step that fails in the same way again after this time is not tried a third time.
@@ -68,6 +70,9 @@ public:
     virtual void ended(Step const& /*step*/) {}
     /// Asked after next(), before a step that destroys something: what the last step has lost without announcing it.
     virtual std::optional<Stuck> unannounced_loss() { return std::nullopt; }
+    /// Asked now and then while a wait makes no progress: what to do instead. Nothing: wait on, or give up if it
+    /// `is_over`.
+    virtual std::optional<Decision> inquire(Wait const& /*wait*/, bool /*is_over*/) { return std::nullopt; }
 };
 
 /// Goes from decision to decision until all is done or a person is needed. What was agreed to must still be the next

@@ -1,5 +1,6 @@
 #include "recover/decision.hpp"
 #include "recover/pod_decision.hpp"
+#include "recover/stall.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -287,7 +288,8 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
             if (auto const coming = wait_for_pod(facts, node)) { // its files cannot be read yet
                 return *coming;
             }
-            if (node.process == ProcessState::running && !node.life.awaits && !is_outside(facts, node)) { // its files tell little until it serves
+            if (node.process == ProcessState::running && !node.life.awaits &&
+                !is_outside(facts, node)) { // its files tell little until it serves
                 auto const decision = step_for_node(facts, node.name, tried);
                 if (!std::holds_alternative<Stuck>(decision)) {
                     return decision;
@@ -311,7 +313,7 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
         return mnesia ? without_the_last(facts, wanted, tried, stuck.front())
                       : Decision{without_majority(facts, tried, stuck)};
     }
-    return wait ? Decision{*wait} : Decision{Wait{first.front(), "the nodes are starting"}};
+    return wait ? Decision{*wait} : Decision{Wait{first.front(), "the nodes are starting", progress_of_boots(facts)}};
 }
 
 } // namespace rmqha::recover

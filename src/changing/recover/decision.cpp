@@ -163,7 +163,7 @@ std::optional<Stuck> stuck_at_seen(Facts const& facts, std::set<std::string> con
             return Stuck{node.name,
                          fmt::format("running and accepting clients, but rmqha cannot manage it on its host{}{}",
                                      why.empty() ? "" : ": ", why),
-                         "Nothing is lost, and nothing was changed. To check the cluster: rmqha failover detect\nHow "
+                         "To check the cluster: rmqha failover detect\nHow "
                          "rmqha reaches the nodes' hosts: rmqha(1), NODE HOSTS"};
         }
     }
@@ -341,7 +341,7 @@ std::optional<Decision> wait_for_silent(Node const& node, Tried const& tried)
     if (unknown && !node.no_log.empty()) {
         return Stuck{node.name, reason, "Its log cannot be read either. Allow both with --runner-sudo, and try again."};
     }
-    return Wait{node.name, reason};
+    return Wait{node.name, reason, Progress("silent " + node.name)};
 }
 
 std::optional<Decision> wait_for_silent(Facts const& facts, std::string const& but, Tried const& tried)

@@ -16,6 +16,7 @@ namespace rmqha::recover {
 using procedure::Command;
 using procedure::Decision;
 using procedure::Done;
+using procedure::Progress;
 using procedure::Step;
 using procedure::Stuck;
 using procedure::Wait;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/told.hpp"
+#include "incident/peers.hpp"
 #include "orchestrator/facts.hpp"
 #include "recover/census.hpp"
 #include "recover/life.hpp"
@@ -77,6 +78,10 @@ struct Node {
     std::string owner{}; ///< of its home; looked up for those files, and if it has no cookie
     std::optional<Renaming> renaming{};
     bool lacks_cookie = false; ///< there is no such file
+    // See Lookout::inquire():
+    std::vector<incident::Blockage> blockages{};
+    bool is_unresponsive = false;
+    std::uint64_t io_bytes = 0;
 
     /// Whether it needs the Erlang cookie of `peer`. A node on a host that has none would make up its own.
     bool needs_cookie_of(Node const& peer) const;

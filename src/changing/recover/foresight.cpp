@@ -1,6 +1,7 @@
 #include "recover/given_up.hpp"
 #include "recover/procedure.hpp"
 #include "recover/replica_decision.hpp"
+#include "recover/stall.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -31,6 +32,7 @@ void forget(Facts& facts, std::string const& name)
 void serve_alone(Node& node)
 {
     node.queues.reset();
+    node.is_unresponsive = false;
     node.files_of_root.clear();
     node.cluster_id.reset();
     node.process = ProcessState::running;
@@ -120,6 +122,8 @@ std::string condition_of(Step const& step, Facts const& first, Tried const& trie
         conditions.emplace_back("its boot fails again");
     } else if (step.code == "join" && tried.started.contains(step.node)) {
         conditions.emplace_back("it does not find its peers by itself");
+    } else if (step.code == "kill") {
+        conditions.emplace_back("it does not answer for some minutes more");
     } else if (step.code == "restore") {
         conditions.emplace_back("its data is not damaged; else the step \"renew\" replaces that of a quorum queue");
     } else if (step.code == "sync" && !tried.started.empty()) {
@@ -196,6 +200,10 @@ void expect(Facts& facts, Step const& step)
         for (auto const& command : step.commands) {
             node.cookie = command.cookie_of.empty() ? node.cookie : command.input;
         }
+    } else if (step.code == "kill") {
+        node.process = ProcessState::stopped;
+        node.has_data = true;
+        node.is_unresponsive = false;
     } else if (step.code == "forget") {
         forget(facts, node.name);
     } else if (step.code == "revive") {
@@ -233,7 +241,12 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
     }
     while (steps.size() < k_most) {
         add_expectations(facts, inventory);
-        auto const decision = next_step(facts, wanted, tried);
+        auto decision = next_step(facts, wanted, tried);
+        if (auto const* const wait = std::get_if<Wait>(&decision)) {
+            auto const& node = facts.node(wait->node); // one that boots does not answer at first
+            bool const hangs = node.is_unresponsive && node.life.state == Life::State::serves;
+            decision = step_for_stall(facts, *wait, wanted, tried, hangs).value_or(decision);
+        }
         steps.push_back(decision);
         if (auto const* const wait = std::get_if<Wait>(&decision)) {
             if (facts.node(wait->node).serves) {

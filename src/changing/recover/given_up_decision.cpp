@@ -97,8 +97,9 @@ Decision step_for_returning(Facts const& facts, Wanted const& wanted, Tried cons
         return *stuck;
     }
     auto decision = step_for_given_up(cluster, *returning.front(), tried);
-    return std::holds_alternative<Done>(decision) ? Decision{Wait{returning.front()->name, "the nodes are joining"}}
-                                                  : decision;
+    return std::holds_alternative<Done>(decision)
+               ? Decision{Wait{returning.front()->name, "the nodes are joining", Progress("joining")}}
+               : decision;
 }
 
 std::optional<Step> readmit_step(Facts const& facts, Wanted const& wanted, Tried const& tried)

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
+#include <unordered_set>
 
 namespace rmqha::recover {
 namespace {
@@ -12,10 +14,10 @@ namespace {
 using logs::Kind;
 
 /// What keeps a node from booting; the first of them is behind those that follow.
-constexpr std::array k_troubles{Kind::disk_full,  Kind::database_corrupt, Kind::cluster_disagrees,
-                                Kind::port_taken, Kind::name_taken,       Kind::name_unknown,
-                                Kind::files_out,  Kind::files_short,      Kind::cookie_exposed,
-                                Kind::setting_refused, Kind::peers_timeout, Kind::boot_failed};
+constexpr std::array k_troubles{Kind::disk_full,       Kind::database_corrupt, Kind::cluster_disagrees,
+                                Kind::port_taken,      Kind::name_taken,       Kind::name_unknown,
+                                Kind::files_out,       Kind::files_short,      Kind::cookie_exposed,
+                                Kind::setting_refused, Kind::peers_timeout,    Kind::boot_failed};
 
 void add(Life& life, logs::Event const& event)
 {
@@ -63,6 +65,17 @@ void add(Life& life, logs::Event const& event)
     }
 }
 
+/// A node that waits repeats itself, but for times and numbers.
+std::size_t different_lines(std::string_view log)
+{
+    std::unordered_set<std::string> seen;
+    for (auto const line : log | std::views::split('\n')) {
+        seen.emplace(std::from_range,
+                     line | std::views::filter([](char letter) { return letter < '0' || letter > '9'; }));
+    }
+    return seen.size();
+}
+
 Life::Join join_in(std::string_view log)
 {
     if (auto const ready = log.rfind("Server startup complete"); ready != std::string_view::npos) {
@@ -99,11 +112,12 @@ Life life_of(std::string_view log)
     if (auto const boot = log.rfind("configured log handlers are now ACTIVE"); boot != std::string_view::npos) {
         log.remove_prefix(boot);
     }
+    life.lines = life.state == Life::State::serves ? 0 : different_lines(log);
     life.was_denied = log.find("eacces") != std::string_view::npos;
     life.has_schema_conflict = log.find("merge_schema_failed") != std::string_view::npos;
     constexpr std::string_view k_wait = "Waiting for Khepri projections"; // once in every boot of RabbitMQ 3.13
-    life.awaits_projections = life.state == Life::State::boots && life.version.empty() &&
-                              log.find(k_wait) != log.rfind(k_wait);
+    life.awaits_projections =
+        life.state == Life::State::boots && life.version.empty() && log.find(k_wait) != log.rfind(k_wait);
     return life;
 }
 

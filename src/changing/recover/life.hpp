@@ -32,6 +32,8 @@ struct Life {
     bool has_schema_conflict = false;                ///< Mnesia could not merge its schema with a peer's
     bool awaits_projections = false;                 ///< of Khepri, for longer than any boot takes
 
+    std::size_t lines = 0; ///< different ones, since it booted; counted until it serves
+
     /// It was last started with a release series with which it has never served.
     bool is_half_upgraded() const;
 };

@@ -6,8 +6,10 @@
 #include "recover/look_around.hpp"
 #include "recover/removal.hpp"
 #include "recover/replica_decision.hpp"
+#include "recover/stall.hpp"
 
 #include <algorithm>
+#include <future>
 
 namespace rmqha::recover {
 namespace {
@@ -38,6 +40,7 @@ Facts Lookout::look_where_possible(std::vector<std::string> const& nodes)
         make_sure(node);
         notice_crash_loop(node);
         m_booted[node.name] = node.life.booted;
+        node.io_bytes = m_io_bytes[node.name];
     }
     return facts;
 }
@@ -50,6 +53,30 @@ void Lookout::look_around(Facts& facts) const
 void Lookout::add_unlisted_queues(Facts& facts) const
 {
     recover::add_unlisted_queues(facts, m_world.runner, look_until(), m_world.stop);
+}
+
+void Lookout::inquire(Facts& facts, Wait const& wait)
+{
+    std::map<std::string, std::future<std::optional<incident::Reach>>> answers;
+    for (auto const& node : facts.nodes) {
+        auto peers = peers_to_try(facts, node);
+        if (node.unreached.empty() && node.process == runner::ProcessState::running &&
+            (!peers.empty() || node.name == wait.node)) {
+            answers[node.name] = std::async(std::launch::async, [&, peers = std::move(peers), deadline = look_until()] {
+                return incident::try_peers(m_world.runner, node.name, peers, deadline, m_world.stop);
+            });
+        }
+    }
+    for (auto& [name, answer] : answers) {
+        auto& node = facts.node(name);
+        try {
+            auto const reach = answer.get();
+            node.is_unresponsive = !reach;
+            node.blockages = reach.value_or(incident::Reach{}).blockages;
+            m_io_bytes[name] = reach ? reach->bytes : m_io_bytes[name];
+        } catch (base::Error const&) { // that says nothing of the node
+        }
+    }
 }
 
 void Lookout::run(Step const& step)
@@ -114,6 +141,7 @@ void Lookout::ended(Step const& step)
 {
     m_tried.add(step, m_booted[step.node], std::exchange(m_said, {}));
     m_gone.erase(step.node);
+    m_io_bytes.clear();
     auto const run = m_runs.find(step.node);
     m_watches[step.node] = run == m_runs.end() ? runner::CrashWatch() : runner::CrashWatch(run->second);
 }

@@ -30,6 +30,10 @@ public:
     /// See recover::look_around().
     void look_around(Facts& facts) const;
 
+    /// For a wait without progress: has the nodes that are not connected to all others try them, and notes which of
+    /// them do not answer. Later looks keep Node::io_bytes.
+    void inquire(Facts& facts, Wait const& wait);
+
     /// Asks `nodes` for the census, through the first of them. A failure is noted in the facts.
     void add_census(Facts& facts, std::vector<std::string> const& nodes, CensusDepth depth) const;
     /// See recover::add_unlisted_queues().
@@ -54,6 +58,7 @@ private:
     std::set<std::string> m_gone;              ///< nodes whose process has surely ended since they were started
     std::map<std::string, std::string> m_runs; ///< of nodes on hosts, at the last look
     std::map<std::string, runner::CrashWatch> m_watches; ///< of nodes that do not serve, since their last step
+    std::map<std::string, std::uint64_t> m_io_bytes;
     std::string m_said;
     std::optional<base::TimePoint> m_stuck_since;
 };

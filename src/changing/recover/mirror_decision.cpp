@@ -4,6 +4,7 @@
 #include "base/shell.hpp"
 #include "erlang/eval.hpp"
 #include "recover/replica_decision.hpp"
+#include "recover/stall.hpp"
 
 #include <fmt/format.h>
 
@@ -75,9 +76,12 @@ std::optional<Decision> step_for_mirrors(Facts const& facts, Tried const& tried)
                     .expects = {.tries = k_attempts}};
     }
     auto const busy = unsynced_where(facts, [](UnsyncedQueue const& queue) { return !queue.messages; });
-    return busy.empty()
-               ? std::nullopt
-               : std::optional<Decision>(Wait{node, "synchronising mirrors, or too busy to answer: " + text_of(busy)});
+    auto synchronising = progress_of(facts.node(node));
+    synchronising.counters[text_of(busy)] = 0;
+    synchronising.patience = std::chrono::minutes(10); // messages that are copied from memory do not count as its I/O
+    return busy.empty() ? std::nullopt
+                        : std::optional<Decision>(Wait{
+                              node, "synchronising mirrors, or too busy to answer: " + text_of(busy), synchronising});
 }
 
 std::optional<Stuck> stuck_at_mirrors(Facts const& facts)

@@ -4,6 +4,7 @@
 #include "recover/host_faults.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/replacement.hpp"
+#include "recover/stall.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -127,7 +128,8 @@ Decision among_peers(Facts const& facts, Node const& node, Tried const& tried)
             return join(facts, node, *peer, tried);
         }
         if (!see_each_other(node, *peer) && !is_partitioned(facts)) {
-            return Wait{node.name, fmt::format("{} and {} do not see each other yet", node.name, peer->name)};
+            return Wait{node.name, fmt::format("{} and {} do not see each other yet", node.name, peer->name),
+                        Progress("apart from " + peer->name)};
         }
     }
     return Done{};
@@ -268,13 +270,15 @@ Decision in_crash_loop(Facts const& facts, Node node, Tried const& tried)
             return start_step(facts, node);
         }
         if (!is_on_host(node) && facts.serving(node.name).empty()) {
-            return Wait{node.name, node.name + " is waiting for the other nodes"};
+            return Wait{node.name, node.name + " is waiting for the other nodes", progress_of_boots(facts)};
         }
     }
     if (node.places.platform == runner::Platform::kubernetes && life.trouble && node.supervision &&
         std::max(1U, supervision.restarts + (supervision.backing_off ? 1U : 0U)) <= passing_failures(*life.trouble)) {
-        return Wait{node.name, fmt::format("{} has failed to boot, and Kubernetes starts it again: {}", node.name,
-                                           trouble_text(*life.trouble))};
+        return Wait{node.name,
+                    fmt::format("{} has failed to boot, and Kubernetes starts it again: {}", node.name,
+                                trouble_text(*life.trouble)),
+                    Progress(fmt::format("restart {}", supervision.restarts))};
     }
     if (!life.trouble) {
         return Stuck{node.name, fmt::format("its {} exits again and again", what),
@@ -314,7 +318,7 @@ Decision step_for_starting(Facts const& facts, Node const& node, Tried const& tr
         return Stuck{node.name, "its boot has not ended: " + trouble_text(*node.life.trouble),
                      remedy_of(facts, node, tried)};
     }
-    return wait_for_silent(node, tried).value_or(Wait{node.name, node.name + " is starting"});
+    return wait_for_silent(node, tried).value_or(Wait{node.name, node.name + " is starting", progress_of_boots(facts)});
 }
 
 Decision step_for_stopped(Facts const& facts, Node const& node, Tried const& tried)
@@ -324,7 +328,8 @@ Decision step_for_stopped(Facts const& facts, Node const& node, Tried const& tri
         return start_step(facts, node);
     }
     if (node.is_backing_off()) {
-        return Wait{node.name, fmt::format("{} is about to start {}", node.supervision->supervisor, node.name)};
+        return Wait{node.name, fmt::format("{} is about to start {}", node.supervision->supervisor, node.name),
+                    Progress("backing off")};
     }
     return news && !has_failed_before_log(node) ? after_failure(facts, node, tried)
                                                 : Decision{stuck_before_log(facts, node, tried)};

@@ -49,7 +49,10 @@ std::optional<Wait> wait_for_pod(Facts const& facts, Node const& node)
                               (node.process != runner::ProcessState::stopped || node.crash_loop))) {
         return std::nullopt;
     }
-    return Wait{node.name, progress_of(facts.orchestrator, node.name)};
+    constexpr auto k_pod_patience =
+        std::chrono::minutes(10); // Kubernetes takes six to detach the volume of a lost host
+    auto const stage = orchestrator::progress_of(facts.orchestrator, node.name);
+    return Wait{node.name, stage, Progress(stage, k_pod_patience)};
 }
 
 std::optional<Decision> wait_for_readiness(Facts const& facts)
@@ -63,7 +66,7 @@ std::optional<Decision> wait_for_readiness(Facts const& facts)
     });
     for (std::size_t i = 0; i < nodes.size() && !runner::is_check_broken(all); ++i) {
         if (all[i].is_early) {
-            return Wait{nodes[i]->name, all[i].reason};
+            return Wait{nodes[i]->name, all[i].reason, Progress::limited()};
         }
         if (!all[i].is_ready) {
             return wait_or_stuck(

@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "recover/given_up.hpp"
+#include "recover/stall.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -64,6 +65,14 @@ public:
         m_awaited = step.code == "start" ? step.node : "";
     }
 
+    std::optional<Decision> inquire(Wait const& wait, bool is_over) override
+    {
+        m_awaited.clear();
+        update();
+        m_lookout.inquire(m_facts, wait);
+        return step_for_stall(m_facts, wait, m_wanted, m_lookout.tried(), is_over);
+    }
+
     std::optional<Stuck> unannounced_loss() override
     {
         auto const gone = vanished_queues(m_file.inventory(), m_before, m_facts);
@@ -99,7 +108,7 @@ private:
             auto const now = m_world.runner.status(m_awaited, look_until(m_world), m_world.stop).supervision;
             auto const& before = m_facts.node(m_awaited).supervision;
             if (now && before && now->run == before->run && now->readiness && now->readiness->is_early) {
-                return Wait{m_awaited, now->readiness->reason};
+                return Wait{m_awaited, now->readiness->reason, Progress::limited()};
             }
         } catch (base::Error const&) { // the full look will say why
         }
@@ -177,13 +186,16 @@ std::vector<std::string> census_nodes(Facts const& facts)
     return names;
 }
 
-Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& world)
+Facts look_ahead(std::vector<std::string> const& nodes, Wanted const& wanted, procedure::World const& world)
 {
     Lookout lookout(world);
     auto facts = lookout.look_where_possible(nodes);
     lookout.look_around(facts);
     lookout.add_census(facts, census_nodes(facts), CensusDepth::inventory);
     lookout.add_unlisted_queues(facts);
+    if (auto const first = next_step(facts, wanted, {}); std::holds_alternative<Wait>(first)) {
+        lookout.inquire(facts, std::get<Wait>(first));
+    }
     return facts;
 }
 

@@ -7,8 +7,8 @@
 namespace rmqha::recover {
 
 struct Outcome : procedure::Outcome {
-    Facts facts; ///< at the end
-    std::vector<ReplicaGroup> emptied{}; ///< queues whose only replica is on a node that came back without its data
+    Facts facts;                            ///< at the end
+    std::vector<ReplicaGroup> emptied{};    ///< queues whose only replica is on a node that came back without its data
     std::optional<Comparison> comparison{}; ///< if steps were taken, and came to a good end
 };
 
@@ -34,7 +34,7 @@ std::vector<Decision> plan_recovery(Facts const& facts, Wanted const& wanted, Tr
 /// The nodes that the census asks: those that serve in the cluster that is kept. Pure.
 std::vector<std::string> census_nodes(Facts const& facts);
 
-/// The facts for foreseen_steps(), with the census if any node serves.
-Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& world);
+/// The facts for foreseen_steps(), with the census if any node serves, and an inquiry if there is a wait.
+Facts look_ahead(std::vector<std::string> const& nodes, Wanted const& wanted, procedure::World const& world);
 
 } // namespace rmqha::recover

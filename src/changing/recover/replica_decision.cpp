@@ -5,6 +5,7 @@
 #include "base/shell.hpp"
 #include "erlang/eval.hpp"
 #include "recover/sides.hpp"
+#include "recover/stall.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -167,7 +168,9 @@ std::optional<Decision> wait_for_groups(Facts const& facts, std::vector<std::str
     for (auto const& node : nodes) {
         auto const behind = with_state(node, [](ReplicaState state) { return state == ReplicaState::syncing; });
         if (!behind.empty()) {
-            return Wait{node, fmt::format("{} is catching up with {}", node, labels_of(behind))};
+            auto progress = progress_of(facts.node(node));
+            progress.counters[labels_of(behind)] = 0;
+            return Wait{node, fmt::format("{} is catching up with {}", node, labels_of(behind)), progress};
         }
     }
     return std::nullopt;
@@ -265,7 +268,9 @@ std::optional<Step> restore_step(Census const& census, std::string const& node)
 Decision wait_or_stuck(Facts const& facts, Stuck const& stuck)
 {
     auto const& known = facts.missing({stuck.node}).empty() ? stuck.node : facts.nodes.front().name;
-    return facts.settled ? Decision{stuck} : Decision{Wait{known, fmt::format("{}: {}", stuck.node, stuck.reason)}};
+    return facts.settled ? Decision{stuck}
+                         : Decision{Wait{known, fmt::format("{}: {}", stuck.node, stuck.reason),
+                                         Progress(stuck.node + stuck.reason)}};
 }
 
 bool lacks_member(ReplicaGroup const& group, std::string const& node, Facts const& facts, Tried const& tried)

@@ -3,6 +3,7 @@
 #include "recover/pod_decision.hpp"
 #include "recover/replacement.hpp"
 #include "recover/sides_advice.hpp"
+#include "recover/stall.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -130,7 +131,8 @@ std::optional<Decision> wait_for_members(Facts const& facts, Wanted const& wante
             contains(speaker.members, node.name)) {
             auto const stuck = stuck_at_obstacle(facts, {.lost = wanted.lost});
             return stuck ? Decision{*stuck}
-                         : wait_for_pod(facts, node).value_or(Wait{node.name, node.name + " is starting"});
+                         : wait_for_pod(facts, node)
+                               .value_or(Wait{node.name, node.name + " is starting", progress_of_boots(facts)});
         }
     }
     return std::nullopt;
@@ -243,7 +245,7 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
         return std::nullopt;
     }
     if (!node.queues) {
-        return Wait{node.name, fmt::format("the queues of {} are not known", node.name)};
+        return Wait{node.name, fmt::format("the queues of {} are not known", node.name), Progress("unlisted")};
     }
     return step_to_join(facts, node, speaker, tried);
 }

@@ -28,9 +28,29 @@ void ask_whether_it_serves(Present& present, runner::Runner& runner, base::TimeP
     }
 }
 
+constexpr auto k_host_time = std::chrono::seconds(45);
+
+void add_blockages(Present& present, std::vector<Present> const& all, runner::Runner& runner,
+                   logs::LogReader::Patience patience)
+{
+    std::vector<std::string> peers;
+    for (auto const& other : all) {
+        if (other.serves) {
+            peers.push_back(other.node);
+        }
+    }
+    try {
+        auto const deadline = std::min(patience.deadline, std::chrono::steady_clock::now() + k_host_time);
+        if (!peers.empty()) {
+            present.blockages =
+                try_peers(runner, present.node, peers, deadline, patience.stop).value_or(Reach{}).blockages;
+        }
+    } catch (base::Error const&) { // it is reported as down all the same
+    }
+}
+
 Present present_of(runner::Runner& runner, std::string const& node, bool is_seen, logs::LogReader::Patience patience)
 {
-    constexpr auto k_host_time = std::chrono::seconds(45);
     auto const deadline = std::min(patience.deadline, std::chrono::steady_clock::now() + k_host_time);
     Present present{.node = node, .serves = is_seen};
     try {
@@ -64,6 +84,11 @@ std::vector<Present> presents_of(runner::Runner& runner, std::vector<std::string
     }
     std::vector<Present> presents;
     std::ranges::transform(hosts, std::back_inserter(presents), [](auto& host) { return host.get(); });
+    for (auto& one : presents) {
+        if (!one.serves && one.status.process == ProcessState::running && one.gap.empty()) {
+            add_blockages(one, presents, runner, patience);
+        }
+    }
     return presents;
 }
 

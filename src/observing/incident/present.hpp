@@ -1,5 +1,6 @@
 #pragma once
 
+#include "incident/peers.hpp"
 #include "logs/diagnosis.hpp"
 #include "runner/runner.hpp"
 
@@ -19,6 +20,7 @@ struct Present {
     std::string cookie{};     ///< a secret; read only for COOKIE-MISMATCH
     bool has_memory_alarm = false;
     bool has_disk_alarm = false;
+    std::vector<Blockage> blockages{}; ///< on its way to the nodes that serve; tried if it runs, and does not serve
 };
 
 /// All at once. `serving`: those that were seen to take clients. Throws Interrupted.

@@ -45,6 +45,23 @@ void add_alarm(std::vector<Cause>& causes, Cause alarm, std::string const& resou
     }
 }
 
+/// The peers that it waits for are not down.
+void blame_network(std::vector<Cause>& causes, Present const& one, logs::Time now)
+{
+    std::erase_if(causes,
+                  [&](Cause const& cause) { return cause.code == "PEERS-MISSING" && cause.nodes.front() == one.node; });
+    auto const& first = one.blockages.front();
+    auto remedy = remedy_of(first);
+    remedy.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(remedy.front())));
+    causes.insert(causes.begin(), {.code = "PEER-UNREACHABLE",
+                                   .first = now,
+                                   .last = now,
+                                   .nodes = {one.node},
+                                   .summary = fmt::format("{} {}", one.node, reason_of(first)),
+                                   .evidence = {"the node has tried it just now"},
+                                   .remedy = remedy});
+}
+
 void check_cookies(Cause& cause, std::vector<Present> const& nodes)
 {
     // How many nodes have the cookie of this one; 0 if that is not known.
@@ -99,6 +116,9 @@ void add_present(logs::Diagnosis& diagnosis, std::vector<Present> const& nodes, 
     }
     std::erase_if(causes, [](Cause const& cause) { return cause.code.empty(); });
     for (auto const& one : nodes) {
+        if (!one.blockages.empty()) {
+            blame_network(causes, one, now);
+        }
         if (one.has_memory_alarm) {
             add_alarm(causes, {.code = "MEMORY-ALARM", .first = now, .last = now, .nodes = {one.node}}, "memory");
         }

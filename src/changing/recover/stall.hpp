@@ -1,0 +1,20 @@
+#pragma once
+
+#include "recover/decision.hpp"
+
+// How a recovery measures its waits, and what it does about one that makes no progress. All pure.
+namespace rmqha::recover {
+
+/// What the node has logged, read and written.
+Progress progress_of(Node const& node);
+/// The same of all that do not serve: one may be waiting for another.
+Progress progress_of_boots(Facts const& facts);
+
+/// Whom the node is to try in an inquiry: those that run, and that it is not known to be connected to.
+std::vector<std::string> peers_to_try(Facts const& facts, Node const& node);
+
+/// By the facts of an inquiry. `is_over`: see procedure::Work::inquire().
+std::optional<Decision> step_for_stall(Facts const& facts, Wait const& wait, Wanted const& wanted, Tried const& tried,
+                                       bool is_over);
+
+} // namespace rmqha::recover
