@@ -533,7 +533,7 @@ possible steps:
 	it does not use. That store is deleted, and the node restarts with all its queues.
 
 *force-boot*
-	Only with *--force-boot* or *--lost*.
+	With *--force-boot* or *--lost*, or for the newest of nodes that were restored from snapshots: see *--cluster*.
 
 *restore*
 	The node runs without its member of a quorum queue, the stream coordinator or another Raft group. It is started, or
@@ -629,7 +629,13 @@ queue has disappeared unannounced.
 
 *--cluster*
 	@help. If no node is running, those that stopped
-	last are started first, because the others need their data. With Khepri, all are started at once.
+	last are started first, because the others need their data.
+
+	*recover* also compares when each node last wrote data, by the times of its files; restore backups with these (_cp -a_). If the
+	nodes differ, as after a restore from snapshots, the newest start first and the others follow one by one. With Mnesia, nodes that seem
+	to have stopped together and differ by more than five minutes need a *force-boot* of the newest, which asks. *recover* also
+	asks before it goes on without a newer node that cannot start. It cannot compare pods, or a host that it does not reach; and
+	keep restored nodes from starting by themselves.
 
 *--force-boot*
 	If the node that stopped last does not come back, force-boot the node that stopped most recently among those

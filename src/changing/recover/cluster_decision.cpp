@@ -1,5 +1,6 @@
 #include "recover/decision.hpp"
 #include "recover/pod_decision.hpp"
+#include "recover/recency.hpp"
 #include "recover/stall.hpp"
 
 #include <fmt/format.h>
@@ -41,6 +42,7 @@ Names first_to_start(Facts const& facts, bool mnesia)
             names.push_back(node.name);
         }
     }
+    sort_by_recency(facts, names);
     return names;
 }
 
@@ -134,6 +136,57 @@ Step force(Node const& node, std::string const& reason)
     add_force_boot(step.commands, node);
     if (node.members.empty()) {
         step.loss += "; its list of members cannot be read: make sure that no node runs that is not given here";
+    }
+    return step;
+}
+
+/// Nodes with Mnesia that were restored from snapshots all take themselves for the last to stop, and load each table
+/// from any of them. Only a forced boot makes the newest count.
+std::optional<Decision> step_for_snapshots(Facts const& facts, Names const& first, Tried const& tried)
+{
+    constexpr auto k_log_interval =
+        std::chrono::minutes(5); // Mnesia rewrites its log up to three minutes after a change
+    if (first.empty()) {
+        return std::nullopt;
+    }
+    auto const& newest = facts.node(first.front());
+    auto const advantage = advantage_of(facts, newest, first, k_log_interval);
+    if (advantage.empty()) {
+        return std::nullopt;
+    }
+    auto const decision = step_for_node(facts, newest.name, tried);
+    if (tried.contains("force-boot", newest.name)) {
+        return decision;
+    }
+    auto const* const start = std::get_if<Step>(&decision);
+    if (start == nullptr || start->code != "start" || newest.life.has_booted_in_vain() || stuck_at_unknown(facts, {}) ||
+        stuck_at_unnamed(facts, {})) {
+        return std::nullopt;
+    }
+    auto step = force(newest, advantage + ", though they seem to have stopped together");
+    step.loss = fmt::format("the metadata of the other nodes, where it differs from that of {}", newest.name);
+    step.expects.keeps = {newest.name};
+    return step;
+}
+
+/// With Khepri, for a node that would vote. Nothing: the nodes with newer data make a majority without it.
+std::optional<Step> start_of_voter(Facts const& facts, Step step, std::vector<Stuck> const& failed, std::size_t voters,
+                                   Tried const& tried)
+{
+    if (step.code != "start" || !must_start_in_order(facts)) {
+        return step;
+    }
+    if (2 * voters > facts.nodes.size()) {
+        return std::nullopt;
+    }
+    for (auto const& stuck : failed) {
+        auto const& node = facts.node(stuck.node);
+        auto const advantage = advantage_of(facts, node, {step.node});
+        if (!advantage.empty() && !is_damaged(node, tried) && 2 * (voters + 1) > facts.nodes.size()) {
+            step.reason += fmt::format("; {} cannot start: {}", node.name, stuck.reason);
+            step.loss = fmt::format("what only {} has: {}", node.name, advantage);
+            break;
+        }
     }
     return step;
 }
@@ -270,12 +323,20 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
         return node.outlived_by && !is_outside(facts, node); // a first boot begins with Mnesia
     });
     auto const first = first_to_start(facts, mnesia);
+    if (auto const decision = mnesia ? step_for_snapshots(facts, first, tried) : std::nullopt) {
+        return *decision;
+    }
+    auto const voters = static_cast<std::size_t>(std::ranges::count_if(
+        first, [&](auto const& name) { return std::holds_alternative<Wait>(step_for_node(facts, name, tried)); }));
     std::vector<Stuck> stuck;
     std::optional<Wait> wait;
     for (auto const& name : first) {
         auto const decision = step_for_node(facts, name, tried);
-        if (std::holds_alternative<Step>(decision)) {
-            return decision;
+        if (auto const* const step = std::get_if<Step>(&decision)) {
+            if (auto const due = mnesia ? *step : start_of_voter(facts, *step, stuck, voters, tried)) {
+                return *due;
+            }
+            continue;
         }
         if (auto const* const one = std::get_if<Stuck>(&decision)) {
             stuck.push_back(*one);

@@ -6,6 +6,7 @@
 #include "recover/losses.hpp"
 #include "recover/mirror_decision.hpp"
 #include "recover/pod_decision.hpp"
+#include "recover/recency.hpp"
 #include "recover/reload_decision.hpp"
 #include "recover/replacement.hpp"
 #include "recover/replica_decision.hpp"
@@ -15,6 +16,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 
 namespace rmqha::recover {
 namespace {
@@ -211,12 +213,13 @@ Decision step_for_member(Facts const& facts, std::string const& name, Tried cons
 /// and joins the others. Lost nodes are left out, unless they are reached.
 Decision step_for_each(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
-    std::vector<Node const*> nodes;
-    std::ranges::transform(facts.nodes, std::back_inserter(nodes), [](Node const& node) { return &node; });
-    std::ranges::stable_sort(nodes, {}, [](auto const* node) { return node->serves ? node->running.size() : 0; });
+    auto names = facts.nodes | std::views::transform(&Node::name) | std::ranges::to<std::vector>();
+    sort_by_recency(facts, names);
+    std::ranges::stable_sort(
+        names, {}, [&](auto const& name) { return facts.node(name).serves ? facts.node(name).running.size() : 0; });
     Decision found = Done{};
-    for (auto const* const each : nodes) {
-        auto const& node = *each;
+    for (auto const& name : names) {
+        auto const& node = facts.node(name);
         if (!node.unreached.empty() && contains(wanted.lost, node.name)) {
             continue;
         }
@@ -391,6 +394,9 @@ Decision next_step(Facts const& facts, Wanted const& wanted, Tried const& tried)
     auto* const step = std::get_if<Step>(&decision);
     if (step == nullptr) {
         return decision;
+    }
+    if (auto const wait = wait_for_newer(facts, *step)) {
+        return *wait;
     }
     auto const node = step->node;
     decision = with_losses(std::move(*step), facts);

@@ -35,7 +35,8 @@ void add(Life& life, logs::Event const& event)
                 .refused = {},
                 .earlier_trouble = life.trouble,
                 .began_empty = life.began_empty,
-                .served_version = life.served_version};
+                .served_version = life.served_version,
+                .served = life.served};
         break;
     case Kind::peers_awaited:
         life.awaits = true;
@@ -45,6 +46,7 @@ void add(Life& life, logs::Event const& event)
         break;
     case Kind::ready:
         life.served_version = life.version;
+        life.served = event.time;
         life.state = Life::State::serves;
         life.awaits = false;
         life.trouble.reset();

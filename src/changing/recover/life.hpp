@@ -31,9 +31,11 @@ struct Life {
     bool was_denied = false;                         ///< access to a file, since it booted
     bool has_schema_conflict = false;                ///< Mnesia could not merge its schema with a peer's
     bool awaits_projections = false;                 ///< of Khepri, for longer than any boot takes
+    std::size_t lines = 0;                           ///< different ones, since it booted; counted until it serves
+    std::optional<logs::Time> served{};              ///< when it last began to
 
-    std::size_t lines = 0; ///< different ones, since it booted; counted until it serves
-
+    /// Its last boot has not come to an end, or has failed.
+    bool has_booted_in_vain() const { return booted && served < booted; }
     /// It was last started with a release series with which it has never served.
     bool is_half_upgraded() const;
 };

@@ -4,6 +4,7 @@
 #include "logs/words.hpp"
 #include "recover/look.hpp"
 #include "recover/look_around.hpp"
+#include "recover/recency.hpp"
 #include "recover/removal.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/stall.hpp"
@@ -45,9 +46,19 @@ Facts Lookout::look_where_possible(std::vector<std::string> const& nodes)
     return facts;
 }
 
-void Lookout::look_around(Facts& facts) const
+void Lookout::look_around(Facts& facts)
 {
     recover::look_around(facts, m_world.runner, look_until(), m_world.stop);
+    for (auto& node : facts.nodes) {
+        // Kubernetes chooses the order of its pods itself.
+        if (facts.nodes.size() > 1 && facts.serving().empty() && node.unreached.empty() &&
+            node.places.platform != runner::Platform::kubernetes && !m_last_writes.contains(node.name)) {
+            m_last_writes[node.name] = last_write_of(m_world.runner, node, m_world.clock, look_until(), m_world.stop);
+        }
+        if (m_last_writes.contains(node.name) && classify(facts, node).data == Data::clustered) {
+            node.last_write = m_last_writes.at(node.name);
+        }
+    }
 }
 
 void Lookout::add_unlisted_queues(Facts& facts) const

@@ -27,8 +27,9 @@ public:
     /// The same for a caller that heeds Node::lacks_room.
     Facts look_where_possible(std::vector<std::string> const& nodes);
 
-    /// See recover::look_around().
-    void look_around(Facts& facts) const;
+    /// See recover::look_around(). If no node serves, also reads Node::last_write, which later looks keep: a boot
+    /// changes it.
+    void look_around(Facts& facts);
 
     /// For a wait without progress: has the nodes that are not connected to all others try them, and notes which of
     /// them do not answer. Later looks keep Node::io_bytes.
@@ -59,6 +60,7 @@ private:
     std::map<std::string, std::string> m_runs; ///< of nodes on hosts, at the last look
     std::map<std::string, runner::CrashWatch> m_watches; ///< of nodes that do not serve, since their last step
     std::map<std::string, std::uint64_t> m_io_bytes;
+    std::map<std::string, base::Told<std::chrono::seconds>> m_last_writes;
     std::string m_said;
     std::optional<base::TimePoint> m_stuck_since;
 };
