@@ -93,6 +93,11 @@ Inventory::Entry entry_in(nlohmann::json const& json)
     return entry;
 }
 
+std::string served_mark(Node const& node)
+{
+    return node.life.served ? base::format_time(*node.life.served) : "";
+}
+
 } // namespace
 
 InventoryFile::InventoryFile(procedure::World const& world)
@@ -116,6 +121,9 @@ InventoryFile::InventoryFile(procedure::World const& world)
             stored.queues.emplace(entry.queue.key(), entry);
         }
         m_began = json.at("began").get<std::string>();
+        if (json.contains("down")) {
+            m_down = json.at("down").get<std::map<std::string, std::string>>();
+        }
         m_inventory = std::move(stored);
         m_is_continued = true;
     } catch (std::exception const&) { // no reason to refuse a recovery
@@ -125,6 +133,7 @@ InventoryFile::InventoryFile(procedure::World const& world)
 
 void InventoryFile::record(Facts const& facts, Step const& step)
 {
+    m_is_taken_over = true;
     add_step(m_inventory, facts, step);
     auto const now = base::format_time(m_world.clock.wall());
     m_began = m_began.empty() ? now : m_began;
@@ -134,14 +143,51 @@ void InventoryFile::record(Facts const& facts, Step const& step)
                         {"is_listed", m_inventory.is_listed},
                         {"has_bindings", m_inventory.has_bindings},
                         {"queues", nlohmann::json::array()}};
+    json["down"] = nlohmann::json::object();
+    for (auto const& node : facts.nodes) {
+        if (!node.serves || procedure::nodes_stopped_by(step).contains(node.name)) {
+            json["down"][node.name] = served_mark(node);
+        }
+    }
     for (auto const& [key, entry] : m_inventory.queues) {
         json["queues"].push_back(entry_json(entry));
     }
     base::write_file(m_path, base::json_text(json));
 }
 
+/// Each node that was down has served since, and one is in trouble again.
+bool InventoryFile::is_of_earlier_incident(Facts const& facts) const
+{
+    auto const has_served = [&](Node const& node) {
+        auto const before = m_down->find(node.name);
+        return before == m_down->end() || node.serves || (node.life.served && served_mark(node) != before->second);
+    };
+    return m_down && std::ranges::all_of(facts.nodes, has_served) &&
+           (is_partitioned(facts) || !std::ranges::all_of(facts.nodes, &Node::serves));
+}
+
+/// Clients have gone on declaring and deleting queues since the earlier run. Those that it has deleted are still owed.
+void InventoryFile::take_over(Facts const& facts)
+{
+    Inventory fresh;
+    add_step(fresh, facts, {});
+    if (is_of_earlier_incident(facts)) {
+        std::erase_if(m_inventory.queues, [&](auto const& one) {
+            return one.second.loss != Loss::queue || fresh.queues.contains(one.first);
+        });
+        m_inventory.has_begun = !m_inventory.queues.empty();
+        m_inventory.is_listed = m_is_continued = false;
+        m_began.clear();
+    } else if (m_inventory.is_listed && fresh.is_listed) {
+        m_inventory.queues.merge(fresh.queues);
+    }
+}
+
 void InventoryFile::update(Facts& facts)
 {
+    if (m_is_continued && !std::exchange(m_is_taken_over, true)) {
+        take_over(facts);
+    }
     if (m_inventory.has_begun && !m_inventory.is_listed && facts.census) {
         record(facts, {});
     }
