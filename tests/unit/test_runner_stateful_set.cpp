@@ -1,6 +1,9 @@
 #include "base/units.hpp"
+#include "runner/kubernetes_json.hpp"
 #include "runner/stateful_set_reading.hpp"
 #include "support/catch.hpp"
+
+#include <nlohmann/json.hpp>
 
 using namespace rmqha;
 using namespace std::chrono_literals;
@@ -58,4 +61,14 @@ TEST_CASE("the Operator's startup probe is known in both its spellings", "[runne
          .now = {}},
         {});
     CHECK((set.startup_needs_all && set.readiness_needs_peers));
+}
+
+TEST_CASE("a quantity is read as Kubernetes specifies it", "[runner]")
+{
+    auto const bytes = [](char const* text) { return runner::quantity_at({{"memory", text}}, "/memory").value_or(0); };
+    CHECK(bytes("2899102924800m") == 2'899'102'925);
+    CHECK(bytes("2.7Gi") == 2'899'102'925);
+    CHECK(bytes("129e6") == bytes("129M"));
+    CHECK(bytes("1E") == bytes("1E18"));
+    CHECK(bytes("2GB") + bytes("-1") + bytes("") + bytes("nan") == 0);
 }

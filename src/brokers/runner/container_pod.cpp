@@ -33,11 +33,12 @@ bool probes_client_port(PodJson const& container)
     return std::ranges::any_of(k_signs, [&](char const* sign) { return probe.contains(sign); });
 }
 
-/// A quantity of Kubernetes: "2Gi", "512M" or bytes.
-std::optional<std::uint64_t> memory_limit_of(PodJson const& container)
+/// That of a container cannot exceed that of its pod.
+std::optional<std::uint64_t> memory_limit_of(PodJson const& pod, PodJson const& container)
 {
-    auto const text = text_at(container, "/resources/limits/memory");
-    return text.empty() ? std::nullopt : base::parse_size(text + (text.back() > '9' ? "B" : ""));
+    return quantity_at(container, "/resources/limits/memory").or_else([&] {
+        return quantity_at(pod, "/spec/resources/limits/memory");
+    });
 }
 
 std::string loss_by_deleting(PodJson const& pod, PodJson const& volume)
@@ -97,7 +98,7 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout, std:
                                   .backing_off = !running && has_exited && !deleted,
                                   .out_of_memory = text_at(last_exit, "/reason") == "OOMKilled",
                                   .readiness = running ? std::optional(probes.readiness) : std::nullopt,
-                                  .memory_limit = memory_limit_of(container)};
+                                  .memory_limit = memory_limit_of(pod, container)};
     return Pod{.inspection = {.process = running ? ProcessState::running : ProcessState::stopped,
                               .container = Container{.drains_on_stop = has_draining_hook(container),
                                                      .restarts_when_drained = probes_client_port(container),

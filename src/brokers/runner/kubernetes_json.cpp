@@ -6,6 +6,8 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <charconv>
+#include <cmath>
 #include <map>
 
 namespace rmqha::runner {
@@ -34,6 +36,24 @@ int number_at(nlohmann::json const& object, char const* path, int otherwise)
 {
     auto const& part = part_at(object, path);
     return part.is_number_integer() ? part.get<int>() : otherwise;
+}
+
+std::optional<std::uint64_t> quantity_at(nlohmann::json const& object, char const* path)
+{
+    static std::map<std::string_view, double> const factors{
+        {"n", 1e-9},    {"u", 1e-6},    {"m", 1e-3},    {"", 1},       {"k", 1e3},     {"M", 1e6},
+        {"G", 1e9},     {"T", 1e12},    {"P", 1e15},    {"E", 1e18},   {"Ki", 0x1p10}, {"Mi", 0x1p20},
+        {"Gi", 0x1p30}, {"Ti", 0x1p40}, {"Pi", 0x1p50}, {"Ei", 0x1p60}};
+    auto const text = text_at(object, path);
+    double number = 0;
+    auto const [suffix, error] =
+        std::from_chars(text.data() + (text.starts_with('+') ? 1 : 0), text.data() + text.size(), number);
+    auto const factor = factors.find(suffix);
+    if (error != std::errc() || factor == factors.end()) {
+        return std::nullopt;
+    }
+    auto const bytes = std::ceil(number * factor->second);
+    return bytes > 0 && bytes < 0x1p63 ? std::optional(static_cast<std::uint64_t>(bytes)) : std::nullopt;
 }
 
 nlohmann::json const& item_named(nlohmann::json const& list, std::string const& name)

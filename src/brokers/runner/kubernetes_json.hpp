@@ -17,6 +17,8 @@ std::string text_at(nlohmann::json const& object, char const* path);
 std::optional<std::chrono::seconds> age_at(nlohmann::json const& object, char const* path,
                                            std::chrono::system_clock::time_point now);
 int number_at(nlohmann::json const& object, char const* path, int otherwise);
+/// A quantity in bytes, rounded up: "2Gi", "129e6", or "1288490188800m", as 1.2Gi is stored. Nothing if none is there.
+std::optional<std::uint64_t> quantity_at(nlohmann::json const& object, char const* path);
 /// The item of the list that has this name; null if there is none.
 nlohmann::json const& item_named(nlohmann::json const& list, std::string const& name);
 /// Of a pod or its template: the one with this name or, without a name, the one that kubectl exec takes. Null if there
