@@ -51,3 +51,14 @@ TEST_CASE("a unit's memory limit is that of its slice if systemd reports it", "[
     CHECK(limit("MemoryMax=500\nMemoryLimit=infinity\n") == 500U);
     CHECK(limit("MemoryMax=500\nEffectiveMemoryMax=400\n") == 400U);
 }
+
+TEST_CASE("the memory of the host is no limit of a unit", "[runner]")
+{
+    auto const limit_with = [](std::uint64_t limit) {
+        runner::Supervision supervision{.memory_limit = limit};
+        runner::drop_limit_of_host(supervision, "MemTotal:        8000000 kB\n");
+        return supervision.memory_limit;
+    };
+    CHECK_FALSE(limit_with(8'192'000'000));
+    CHECK(limit_with(4'000'000'000) == 4'000'000'000);
+}

@@ -70,8 +70,9 @@ public:
     Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const override
     {
         auto const& service = m_settings.service;
-        auto const results =
-            m_access.run_all(node, {unit_status_command(service), process_list_command()}, deadline, stop);
+        auto const results = m_access.run_all(
+            node, {unit_status_command(service), {"grep", "MemTotal", "/proc/meminfo"}, process_list_command()},
+            deadline, stop);
         auto const unit = unit_in(node, results.front());
         if (!unit) {
             return status_of_node(m_processes, node, deadline, stop);
@@ -86,6 +87,10 @@ public:
             status = unknown_to_systemd(node, deadline, stop);
         }
         status.supervision = supervision_of(*unit, service);
+        if (auto const* const memory = std::get_if<base::Finished>(&results[1]);
+            memory != nullptr && status.supervision) {
+            drop_limit_of_host(*status.supervision, memory->output);
+        }
         if (status.supervision && property_of(*unit, "MainPID") == "0") {
             auto const journal = m_access.run_all(node, {unit_messages_command(service)}, deadline, stop).front();
             auto const* const messages = std::get_if<base::Finished>(&journal);

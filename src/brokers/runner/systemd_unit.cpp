@@ -82,7 +82,7 @@ std::optional<Supervision> supervision_of(UnitProperties const& properties, std:
                                  .enable = {"systemctl", "enable", unit},
                                  .disable = {"systemctl", "disable", unit}};
     }
-    // The last includes the limits of its slices, from systemd 256 on. Without a limit, each is "infinity".
+    // The last includes the limits of its slices, from systemd 256 on. Without a limit, the others are "infinity".
     for (auto const* const name : {"MemoryLimit", "MemoryMax", "EffectiveMemoryMax"}) {
         if (auto const limit = base::parse_integer(get(name), 1, INT64_MAX)) {
             supervision.memory_limit = static_cast<std::uint64_t>(*limit);
@@ -92,6 +92,16 @@ std::optional<Supervision> supervision_of(UnitProperties const& properties, std:
         supervision.unmask = {"systemctl", "unmask", unit};
     }
     return supervision;
+}
+
+void drop_limit_of_host(Supervision& supervision, std::string const& meminfo)
+{
+    constexpr std::uint64_t k_rounding = 64; // to whole pages
+    std::string label;
+    if (std::uint64_t kib = 0;
+        std::istringstream(meminfo) >> label >> kib && supervision.memory_limit >= (kib - k_rounding) * 1024) {
+        supervision.memory_limit.reset();
+    }
 }
 
 std::vector<std::string> unit_messages_command(std::string const& unit)

@@ -27,4 +27,7 @@ std::vector<std::string> unit_messages_command(std::string const& unit);
 /// Supervision::refusal, by these.
 std::string refusal_in(std::string const& messages);
 
+/// From systemd 256 on, a unit without a limit reports the host's memory as one. `meminfo` begins with MemTotal. Pure.
+void drop_limit_of_host(Supervision& supervision, std::string const& meminfo);
+
 } // namespace rmqha::runner
