@@ -576,7 +576,7 @@ Steps that lose data name the queues and ask first. With *--yes*, a step that lo
 *--accept lost-queues*, unless *--replace*, *--lost* or *--force-boot* has asked for it. *--dry-run* shows the steps as far
 as they are known, with the commands to run them by hand, and what it would wait for. A step that depends on a boot
 says what it assumes. Problems that need an operator are reported with a remedy, and the exit code is 1: a full disk, a
-port used by another process, an unreachable host, files that belong to root, or a host that was renamed.
+port used by another process, an unreachable host, a read-only volume, files that belong to root, or a host that was renamed.
 
 A wait lasts as long as it makes progress: the node logs something new, or reads or writes data. After 30 seconds without, the nodes
 that do not see each other try to resolve each other's names and to connect; if that fails, *recover* says so and exits with 1. So does a

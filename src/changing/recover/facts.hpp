@@ -78,6 +78,7 @@ struct Node {
     std::string owner{}; ///< of its home; looked up for those files, and if it has no cookie
     std::optional<Renaming> renaming{};
     bool lacks_cookie = false; ///< there is no such file
+    std::string read_only{};   ///< its directory that is on a read-only file system; checked after "erofs"
     /// When it last wrote replicated data, on a scale that all nodes share; read while no node serves.
     base::Told<std::chrono::seconds> last_write{};
     // See Lookout::inquire():

@@ -77,6 +77,10 @@ void add_host_faults(Facts& facts, runner::Runner& runner, base::TimePoint deadl
             node.owner = owner_of_home(runner, node, deadline, stop);
             add_files_of_root(node, query);
         }
+        if (!node.serves && (node.life.met_read_only || node.output.contains("erofs"))) {
+            node.read_only =
+                base::last_line(query({"find", "-H", parent_of(node.places.data), "-maxdepth", "0", "!", "-writable"}));
+        }
         auto const state = classify(facts, node);
         bool const is_unlisted = state.is_separate() && state.membership == Membership::unknown;
         auto const is_missed = [&](std::string const& name) { // with Khepri, only the files of a stopped node name it
@@ -112,6 +116,12 @@ std::optional<Stuck> stuck_at_host_fault(Node const& node)
                         "try again:",
                         parent_of(node.places.data), renaming->to),
             {stop, {node.name, Words{"sh", "-c", setting}}, {node.name, runner::Act::start}}};
+    }
+    if (!node.read_only.empty()) {
+        return Stuck{node.name, fmt::format("{} is on a read-only file system (erofs)", node.read_only),
+                     "Its data may be intact. See in the kernel's log why it is read-only, and check it with fsck. "
+                     "Then remount it "
+                     "read-write, and try again."};
     }
     if (node.files_of_root.empty()) {
         return std::nullopt;

@@ -116,6 +116,7 @@ Life life_of(std::string_view log)
     }
     life.lines = life.state == Life::State::serves ? 0 : different_lines(log);
     life.was_denied = log.find("eacces") != std::string_view::npos;
+    life.met_read_only = log.contains("erofs");
     life.has_schema_conflict = log.find("merge_schema_failed") != std::string_view::npos;
     constexpr std::string_view k_wait = "Waiting for Khepri projections"; // once in every boot of RabbitMQ 3.13
     life.awaits_projections =

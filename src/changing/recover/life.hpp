@@ -33,6 +33,7 @@ struct Life {
     bool awaits_projections = false;                 ///< of Khepri, for longer than any boot takes
     std::size_t lines = 0;                           ///< different ones, since it booted; counted until it serves
     std::optional<logs::Time> served{};              ///< when it last began to
+    bool met_read_only = false;                      ///< a file system, since it booted
 
     /// Its last boot has not come to an end, or has failed.
     bool has_booted_in_vain() const { return booted && served < booted; }
