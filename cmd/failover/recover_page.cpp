@@ -55,19 +55,29 @@ std::string emptied_note(std::vector<recover::ReplicaGroup> const& queues)
                               text + "\n";
 }
 
+std::string single_replica_note(recover::Facts const& facts)
+{
+    if (!facts.census) {
+        return {};
+    }
+    auto const single = facts.census->where([](recover::ReplicaGroup const& group) {
+        return group.is_queue() && group.kind != recover::ReplicaGroup::Kind::classic && group.members.size() == 1;
+    });
+    return single.empty() ? "" : fmt::format("Only one replica is left of {}\n", labels_of(single));
+}
+
 std::string given_up_note(std::vector<std::string> const& names, recover::Facts const& facts)
 {
-    if (!names.empty() && facts.orchestrator.set) {
+    if (facts.orchestrator.set) {
         return fmt::format("Given up: {}\nNever start these with their old volumes. To bring them back empty: rmqha "
                            "failover recover --cluster\n{}\n",
                            fmt::join(names, ", "), recover::unready_survivors(facts));
     }
-    return names.empty() ? ""
-                         : fmt::format("Given up: {}\nNever start these with their old data: disable their services, "
-                                       "or wipe their disks.\nTo bring one back empty: rmqha failover recover NODE\nTo "
-                                       "get back to full strength, name the survivors and the new hosts in "
-                                       "the\ncluster's file: rmqha cluster form FILE\n\n",
-                                       fmt::join(names, ", "));
+    return fmt::format("Given up: {}\nNever start these with their old data: disable their services, "
+                       "or wipe their disks.\nTo bring one back empty: rmqha failover recover NODE\nTo "
+                       "get back to full strength, name the survivors and the new hosts in "
+                       "the\ncluster's file: rmqha cluster form FILE\n\n",
+                       fmt::join(names, ", "));
 }
 
 } // namespace
@@ -125,7 +135,9 @@ std::string recovery_page(RecoveryReport const& report)
     if (!report.complete) {
         return text + "What each queue loses is known only when the survivors are running; rmqha then asks again.\n";
     }
-    text += report.dry_run && !report.entries.empty() ? "" : given_up_note(report.given_up, report.facts);
+    if (!report.given_up.empty() && (!report.dry_run || report.entries.empty())) {
+        text += single_replica_note(report.facts) + given_up_note(report.given_up, report.facts);
+    }
     if (auto const left = left_to_undo(report); !left.empty()) {
         return text + left;
     }
@@ -141,9 +153,9 @@ std::string recovery_page(RecoveryReport const& report)
                                  : needs_boot            ? "would be healthy after this, if each boot succeeds"
                                                          : "would be healthy after this";
     auto const* const end = report.entries.empty() && report.waits.empty() && !report.comparison ? nothing
-                            : report.dry_run                ? foreseen
-                            : is_healthy(report.comparison) ? "has recovered"
-                                                            : "is running again";
+                            : report.dry_run                                                     ? foreseen
+                            : is_healthy(report.comparison)                                      ? "has recovered"
+                                                                                                 : "is running again";
     return text + fmt::format("{} {}{}\n", report.what, end, reservation_of(report.comparison));
 }
 
