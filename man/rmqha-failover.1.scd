@@ -574,7 +574,7 @@ possible steps:
 
 Steps that lose data name the queues and ask first. With *--yes*, a step that loses queues or their messages needs
 *--accept lost-queues*, unless *--replace*, *--lost* or *--force-boot* has asked for it. *--dry-run* shows the steps as far
-as they are known, with the commands to run them by hand, and what it would wait for. A step that depends on a boot
+as they are known, with the commands to run them by hand, and what it would wait for. At a terminal, long Erlang expressions need *--verbose*. A step that depends on a boot
 says what it assumes. Problems that need an operator are reported with a remedy, and the exit code is 1: a full disk, a
 port used by another process, an unreachable host, a read-only volume, files that belong to root, or a host that was renamed.
 

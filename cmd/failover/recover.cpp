@@ -56,6 +56,7 @@ ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string
         context.console.warn("cannot read the StatefulSet: " + report.facts.orchestrator.gap);
     }
     report.has_doubts = !doubts.empty();
+    report.abridges = context.console.answers_to_terminal() && !context.console.layout().verbose;
     report.given_up = recover::given_up_nodes(report.facts);
     add_context_option(context, report.stuck);
     answer(context, output::escaped_lines(recovery_page(report)),

@@ -118,11 +118,14 @@ std::string recovery_page(RecoveryReport const& report)
             text += report.dry_run && report.plan.empty() ? lost_queue_lines(step) : ""; // else they were shown before
         }
         for (auto const& line : commands) {
-            text += fmt::format("     {}\n", report.dry_run ? line : runner::abridged(line));
+            text += fmt::format("     {}\n", report.dry_run && !report.abridges ? line : runner::abridged(line));
         }
         if (!problem.empty()) {
             text += fmt::format("   failed: {}\n", problem);
         }
+    }
+    if (report.dry_run && text.contains(" eval ...\n")) {
+        text += "--verbose shows each \"eval ...\" in full.\n";
     }
     for (auto const& reason : report.waits) {
         text += fmt::format("would wait: {}\n", reason);

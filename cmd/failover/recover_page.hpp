@@ -23,12 +23,13 @@ struct RecoveryReport {
     std::optional<procedure::Stuck> stuck;
     std::vector<std::string> remedy{}; ///< the command lines that its remedy ends with
     recover::Facts const& facts;
-    recover::RescuePlan plan{};          ///< with --lost: what becomes of each queue
-    std::vector<std::string> given_up{}; ///< nodes that the cluster is without
-    bool complete = true;                ///< of a dry run: false if more steps follow that are not known yet
+    recover::RescuePlan plan{};                   ///< with --lost: what becomes of each queue
+    std::vector<std::string> given_up{};          ///< nodes that the cluster is without
+    bool complete = true;                         ///< of a dry run: false if more steps follow that are not known yet
     std::vector<recover::ReplicaGroup> emptied{}; ///< see recover::Outcome
     bool has_doubts = false; ///< `monitor check` has findings that no recovery mends, or could not be run
     std::optional<recover::Comparison> comparison{};
+    bool abridges = false; ///< long Erlang expressions, also in a dry run
 };
 
 /// A line for each queue that --lost costs something, and their number for those that lose nothing.
