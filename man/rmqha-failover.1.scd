@@ -586,8 +586,9 @@ A running node whose tools do not answer may only be busy, so *recover* waits fo
 which nodes serve clients. Those nodes never count as lost, whatever their hosts report.
 
 All steps are recorded in the history. If a recovery was interrupted, or its *--deadline* (default 30m) has passed,
-run the same command again within an hour to continue. The deadline does not cut short a step that has begun. If the
-same user runs several recoveries on the same host, only one of them works on a given node at a time.
+run the same command again within an hour to continue. The deadline does not cut short a step that has begun. Only one
+procedure works on a node at a time; another exits with 69. It locks _/tmp/rmqha-NODE.lock_ on the node's host with _flock_. In
+containers and pods, only the same user's commands on the same host notice each other.
 
 *recover* does not start a member whose data directory it cannot find or read, since that may be empty.
 Never start an empty node by hand while the cluster counts it as a member. On RabbitMQ 4.2.0 to 4.2.6, its first boot can

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include <future>
 #include <utility>
 
 namespace rmqha::cmd {
@@ -28,8 +29,11 @@ void run_procedure(Context& context, ProcedureOptions const& options,
                    std::function<void(procedure::World&)> const& work)
 {
     auto const locks = options.dry_run ? std::vector<base::FileLock>{} : lock_nodes(context);
+    std::vector<std::unique_ptr<runner::Stream>> host_locks;
     if (!options.dry_run) {
+        auto locking = std::async(std::launch::async, [&] { return options.runner.lock_hosts(context.stop); });
         require_own_nodes(context, options.runner);
+        host_locks = locking.get();
     }
     if (context.assumes_yes()) { // a procedure asks every node, also those that the cluster cannot spare just now
         options.runner.set_consent({});

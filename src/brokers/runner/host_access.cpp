@@ -154,6 +154,36 @@ std::unique_ptr<Stream> HostAccess::read(std::string const& node, std::string co
         });
 }
 
+/// Without sudo, and on a directory, which any user can lock. It ends with its standard input.
+std::unique_ptr<Stream> HostAccess::lock(std::string const& node, base::Stop const& stop) const
+{
+    constexpr int k_taken = 75;
+    auto const path = fmt::format("/tmp/rmqha-{}.lock", node);
+    auto const script =
+        fmt::format(R"(mkdir -pm 755 "$0" && exec flock -w 2 -E {} "$0" sh -c 'echo; exec cat')", k_taken);
+    auto const deadline = std::chrono::steady_clock::now() + std::chrono::seconds(45);
+    int status = 0;
+    try {
+        auto command = command_of(node, {"sh", "-c", script, path}, deadline, stop);
+        command.input_stays_open = true;
+        auto stream = std::make_unique<CommandStream>(command, [&](base::Finished& ended) {
+            settle(ended, node, destination_of(node), "sh");
+            status = ended.status;
+        });
+        if (!stream->next(deadline, stop).empty()) {
+            return stream; // it is not read again
+        }
+    } catch (Error const&) { // the procedure says what is wrong with the host
+    }
+    if (status == k_taken) {
+        throw Error(
+            ExitCode::unavailable, node + ": another rmqha command is making changes there",
+            fmt::format("Wait for it to finish. If its host is gone, remove the directory {} on each node's host.",
+                        path));
+    }
+    return nullptr;
+}
+
 std::string HostAccess::typed(std::string const& node, Words const& argv) const
 {
     auto const words = sudo(argv);

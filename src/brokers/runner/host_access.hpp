@@ -25,6 +25,8 @@ public:
 
     HostAccess(config::Settings settings, std::shared_ptr<tunnel::SshMasters> masters);
 
+    config::Settings const& settings() const noexcept { return m_settings; }
+
     /// Runs the job as it is, by sudo if that is wished. Throws as a Runner does, NoProgram among it.
     base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) const;
     /// The same, and returns what it wrote; throws Error(unavailable) when it did not end with 0.
@@ -34,6 +36,9 @@ public:
                                          base::TimePoint deadline, base::Stop const& stop) const;
     /// What `command` prints of `path`. The stream must not outlive this.
     std::unique_ptr<Stream> read(std::string const& node, std::string const& path, Words const& command) const;
+
+    /// See Runner::lock_hosts(). Null if the host cannot be locked.
+    std::unique_ptr<Stream> lock(std::string const& node, base::Stop const& stop) const;
 
     /// What a person would type here for it.
     std::string typed(std::string const& node, Words const& argv) const;

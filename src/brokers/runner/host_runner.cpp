@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <future>
 
 namespace rmqha::runner {
 
@@ -53,6 +54,17 @@ public:
     void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) override
     {
         m_service->act(node, act, deadline, stop);
+    }
+
+    std::vector<std::unique_ptr<Stream>> lock_hosts(base::Stop const& stop) override
+    {
+        std::vector<std::future<std::unique_ptr<Stream>>> pending;
+        for (auto const& node : node_names(m_access.settings())) {
+            pending.push_back(std::async(std::launch::async, [&, node] { return m_access.lock(node, stop); }));
+        }
+        std::vector<std::unique_ptr<Stream>> locks;
+        std::ranges::transform(pending, std::back_inserter(locks), [](auto& one) { return one.get(); });
+        return locks;
     }
 
     Status status(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override

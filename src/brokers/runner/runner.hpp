@@ -153,6 +153,9 @@ public:
         return run(node, job, stop);
     }
     virtual void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) = 0;
+    /// Keeps the procedures of other users and hosts away from the nodes' hosts while the result lives, as far as those
+    /// can be reached. Throws Error(unavailable) if one is at work. Containers and pods are not locked.
+    virtual std::vector<std::unique_ptr<Stream>> lock_hosts(base::Stop const& /*stop*/) { return {}; }
     /// Throws Error(denied) if Kubernetes would refuse Act::stop.
     virtual void require_right_to_stop(std::string const& /*node*/, base::TimePoint /*deadline*/,
                                        base::Stop const& /*stop*/)
