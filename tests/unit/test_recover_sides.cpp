@@ -461,7 +461,7 @@ TEST_CASE("a step that did not help gives way to a stronger one, and that to its
     for (auto const* const code : {"restore", "renew"}) {
         auto const step = std::get<recover::Step>(recover::next_step(facts, {}, tried));
         CHECK(step.code == code);
-        tried.add(step, {}, "no majority");
+        tried.add(step, {}, {.said = "no majority"});
     }
     CHECK(std::get<recover::Stuck>(recover::next_step(facts, {}, tried)).reason.ends_with("did not help: no majority"));
 }

@@ -5,14 +5,20 @@
 
 namespace rmqha::procedure {
 
-void Expectations::add(Step const& taken, std::string const& said)
+void Expectations::add(Step const& taken, Result const& result)
 {
     if (!taken.finishing) { // the cluster has changed, and earlier steps may help now
         m_attempts = {{{taken.code, taken.node}, {taken.reason, repeats(taken), {}}}};
     }
     m_last = {taken.code, taken.node};
-    m_attempts[m_last] = {taken.reason, repeats(taken) + 1, said};
+    m_attempts[m_last] = {taken.reason, repeats(taken) + 1, result};
     m_kept.insert_range(taken.expects.keeps);
+}
+
+void Expectations::add_failure()
+{
+    m_attempts.clear();
+    m_last = {};
 }
 
 int Expectations::repeats(Step const& step) const
@@ -21,9 +27,15 @@ int Expectations::repeats(Step const& step) const
     return found != m_attempts.end() && found->second.reason == step.reason ? found->second.count : 0;
 }
 
+bool Expectations::was_in_vain(Step const& step) const
+{
+    auto const count = repeats(step);
+    return count >= step.expects.tries && (count > 1 || !m_attempts.at({step.code, step.node}).last.has_failed);
+}
+
 std::string Expectations::failure_of(Step const& step) const
 {
-    auto const& said = m_attempts.at({step.code, step.node}).said;
+    auto const& said = m_attempts.at({step.code, step.node}).last.said;
     return fmt::format("{}, and the step \"{}\" did not help{}{}", step.reason, step.code, said.empty() ? "" : ": ",
                        said);
 }
@@ -50,7 +62,7 @@ std::string Expectations::key() const
 {
     auto key = fmt::format("{}{}", m_last, m_kept);
     for (auto const& [step, attempts] : m_attempts) {
-        key += fmt::format("{}{}{}", step, attempts.reason, attempts.count);
+        key += fmt::format("{}{}{}{}", step, attempts.reason, attempts.count, attempts.last.has_failed);
     }
     return key;
 }

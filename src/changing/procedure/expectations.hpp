@@ -9,12 +9,20 @@ namespace rmqha::procedure {
 /// What the steps of one run have announced, and whether the next one shows that it did not come true. Pure.
 class Expectations {
 public:
-    /// `said`: the error or the last output of its commands.
-    void add(Step const& taken, std::string const& said = {});
+    /// How the commands of a step have ended.
+    struct Result {
+        bool has_failed = false;
+        std::string said{}; ///< the error, or their last output
+    };
+    void add(Step const& taken, Result const& result);
+
+    /// A step that is no finishing one has failed, and may have undone what earlier ones did.
+    void add_failure();
 
     /// How often the step has been taken for this same reason, which is therefore still there.
     int repeats(Step const& step) const;
-    bool was_in_vain(Step const& step) const { return repeats(step) >= step.expects.tries; }
+    /// A failure may pass, so it gets a second try.
+    bool was_in_vain(Step const& step) const;
     /// For such a step: its reason, and what it has said.
     std::string failure_of(Step const& step) const;
 
@@ -28,7 +36,7 @@ private:
     struct Attempts {
         std::string reason;
         int count = 0;
-        std::string said;
+        Result last;
     };
     using StepKey = std::pair<std::string, std::string>; ///< code and node
     std::map<StepKey, Attempts> m_attempts;

@@ -161,10 +161,11 @@ private:
         if (problem.empty() || step.finishing) {
             m_failures = 0;
             m_outcome.taken.push_back({step, problem});
-            m_expectations.add(step, problem);
+            m_expectations.add(step, {!problem.empty(), problem});
             m_patience = {};
             m_work.ended(step);
         } else {
+            m_expectations.add_failure();
             pause(k_pause);
         }
     }

@@ -48,8 +48,7 @@ struct Tried {
     procedure::Expectations expectations{};
 
     void add(std::string const& code, std::string const& node, std::optional<logs::Time> booted);
-    /// `said`: see Expectations::add().
-    void add(Step const& step, std::optional<logs::Time> booted, std::string const& said = {});
+    void add(Step const& step, std::optional<logs::Time> booted, procedure::Expectations::Result const& result = {});
     /// A step that fails may have stopped a node that was started before.
     void add_failure(Step const& step);
     /// Adds what an interrupted recovery has written down.

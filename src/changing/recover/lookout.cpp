@@ -94,9 +94,9 @@ void Lookout::run(Step const& step)
 {
     try {
         constexpr std::size_t k_longest_output = 300;
-        m_said = logs::first_words(run_step(step, m_world, m_world.stop), k_longest_output);
+        m_result = {.said = logs::first_words(run_step(step, m_world, m_world.stop), k_longest_output)};
     } catch (base::Error const& error) {
-        m_said = error.what();
+        m_result = {.has_failed = true, .said = error.what()};
         m_tried.add_failure(step);
         throw;
     }
@@ -150,7 +150,7 @@ void Lookout::notice_crash_loop(Node& node)
 
 void Lookout::ended(Step const& step)
 {
-    m_tried.add(step, m_booted[step.node], std::exchange(m_said, {}));
+    m_tried.add(step, m_booted[step.node], std::exchange(m_result, {}));
     m_gone.erase(step.node);
     m_io_bytes.clear();
     auto const run = m_runs.find(step.node);

@@ -61,7 +61,7 @@ private:
     std::map<std::string, runner::CrashWatch> m_watches; ///< of nodes that do not serve, since their last step
     std::map<std::string, std::uint64_t> m_io_bytes;
     std::map<std::string, base::Told<std::chrono::seconds>> m_last_writes;
-    std::string m_said;
+    procedure::Expectations::Result m_result;
     std::optional<base::TimePoint> m_stuck_since;
 };
 

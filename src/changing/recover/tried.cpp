@@ -24,9 +24,9 @@ void Tried::add(std::string const& code, std::string const& node, std::optional<
     }
 }
 
-void Tried::add(Step const& step, std::optional<logs::Time> booted, std::string const& said)
+void Tried::add(Step const& step, std::optional<logs::Time> booted, procedure::Expectations::Result const& result)
 {
-    expectations.add(step, said);
+    expectations.add(step, result);
     add(step.code, step.node, booted);
     for (auto const& node : step.code == "restart" ? procedure::nodes_stopped_by(step) : std::set<std::string>{}) {
         steps.emplace(step.code, node); // the other losers of a partition
@@ -39,6 +39,9 @@ void Tried::add(Step const& step, std::optional<logs::Time> booted, std::string 
 
 void Tried::add_failure(Step const& step)
 {
+    if (!step.finishing) {
+        expectations.add_failure();
+    }
     for (auto const& node : procedure::nodes_stopped_by(step)) {
         started.erase(node);
     }
