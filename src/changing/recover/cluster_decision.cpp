@@ -155,7 +155,8 @@ std::optional<Decision> step_for_snapshots(Facts const& facts, Names const& firs
         return std::nullopt;
     }
     auto const decision = step_for_node(facts, newest.name, tried);
-    if (tried.contains("force-boot", newest.name)) {
+    // An interrupted run may have forced it. If not, it soon says that it waits.
+    if (tried.contains("force-boot", newest.name) || (std::holds_alternative<Wait>(decision) && !newest.life.awaits)) {
         return decision;
     }
     auto const* const start = std::get_if<Step>(&decision);
@@ -164,7 +165,9 @@ std::optional<Decision> step_for_snapshots(Facts const& facts, Names const& firs
         return std::nullopt;
     }
     auto step = force(newest, advantage + ", though they seem to have stopped together");
-    step.loss = fmt::format("the metadata of the other nodes, where it differs from that of {}", newest.name);
+    step.loss = fmt::format(
+        "the metadata of the other nodes where it differs from that of {0}, and what only the mirrors on {0} have",
+        newest.name);
     step.expects.keeps = {newest.name};
     return step;
 }

@@ -311,6 +311,9 @@ Decision step_for_all(Facts const& facts, Wanted const& wanted, Tried const& tri
             return *stuck;
         }
     }
+    if (auto const wait = wanted.node.empty() && is_divided(facts) ? wait_for_silent(facts, {}, tried) : std::nullopt) {
+        return *wait; // it may be on either side
+    }
     // A node that was given up and runs with its old data is no side: step_for_returning() replaces it.
     auto const old = [&](std::string const& name) {
         return facts.missing({name}).empty() && std::ranges::any_of(facts.node(name).members, [&](auto const& member) {

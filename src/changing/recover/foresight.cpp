@@ -245,7 +245,8 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
         if (auto const* const wait = std::get_if<Wait>(&decision)) {
             auto const& node = facts.node(wait->node); // one that boots does not answer at first
             bool const hangs = node.is_unresponsive && node.life.state == Life::State::serves;
-            decision = step_for_stall(facts, *wait, wanted, tried, hangs).value_or(decision);
+            auto const waits_on = [&](Facts const& /*facts*/, Tried const& /*tried*/) { return decision; };
+            decision = step_for_stall(facts, {*wait, hangs, wanted, tried, waits_on}).value_or(decision);
         }
         steps.push_back(decision);
         if (auto const* const wait = std::get_if<Wait>(&decision)) {

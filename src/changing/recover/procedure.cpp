@@ -33,9 +33,7 @@ public:
         update();
         auto const& tried = m_lookout.tried();
         if (needs_census(m_facts, m_wanted, tried)) {
-            m_lookout.add_census(m_facts, census_nodes(m_facts), CensusDepth::inventory);
-            m_lookout.add_unlisted_queues(m_facts);
-            m_file.update(m_facts);
+            add_queues();
         }
         auto decision = m_lookout.decide(
             m_facts, [&] { return next_step(m_facts, m_wanted, tried); }, m_health);
@@ -70,7 +68,11 @@ public:
         m_awaited.clear();
         update();
         m_lookout.inquire(m_facts, wait);
-        return step_for_stall(m_facts, wait, m_wanted, m_lookout.tried(), is_over);
+        if (is_over) {
+            add_queues();
+        }
+        auto const decide = [&](Facts const& facts, Tried const& tried) { return next_step(facts, m_wanted, tried); };
+        return step_for_stall(m_facts, {wait, is_over, m_wanted, m_lookout.tried(), decide});
     }
 
     std::optional<Stuck> unannounced_loss() override
@@ -98,6 +100,13 @@ public:
     }
 
 private:
+    void add_queues()
+    {
+        m_lookout.add_census(m_facts, census_nodes(m_facts), CensusDepth::inventory);
+        m_lookout.add_unlisted_queues(m_facts);
+        m_file.update(m_facts);
+    }
+
     /// That can take minutes, in which a full look would start RabbitMQ's tools in every pod, again and again.
     std::optional<Wait> wait_for_first_probe() const
     {

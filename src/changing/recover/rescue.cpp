@@ -4,6 +4,7 @@
 #include "recover/look.hpp"
 #include "recover/lookout.hpp"
 #include "recover/rescue_steps.hpp"
+#include "recover/stall.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -80,6 +81,16 @@ public:
             }
         }
         return std::nullopt;
+    }
+
+    std::optional<Decision> inquire(Wait const& wait, bool is_over) override
+    {
+        m_lookout.inquire(m_facts, wait);
+        auto const decide = [&](Facts const& facts, Tried const& tried) {
+            return rescue_step(facts, m_options, tried);
+        };
+        return step_for_stall(
+            m_facts, {wait, is_over, {.lost = m_options.lost, .seen = m_options.seen}, m_lookout.tried(), decide});
     }
 
     void ended(Step const& step) override

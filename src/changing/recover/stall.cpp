@@ -56,6 +56,31 @@ Decision step_for_hung(Facts const& facts, Node const& node, Wanted const& wante
                 .commands = {kill}};
 }
 
+/// A node waits five or ten minutes for its peers, and then exits. What would follow from that is known now.
+std::optional<Decision> after_timeouts(Facts facts, Stall const& stall)
+{
+    auto tried = stall.tried;
+    std::set<std::string> waiting;
+    for (auto& node : facts.nodes) {
+        if (classify(facts, node).process == Process::starting && node.life.state == Life::State::boots) {
+            waiting.insert(node.name);
+            node.process = runner::ProcessState::stopped;
+            node.has_data = true;
+            node.life.state = Life::State::failed;
+            node.life.trouble.emplace().kind = logs::Kind::peers_timeout;
+            tried.started[node.name] = std::nullopt;
+        }
+    }
+    facts.settled = true;
+    auto decision = stall.decide(facts, tried);
+    if (auto* const stuck = std::get_if<Stuck>(&decision)) {
+        stuck->reason = waiting.contains(stuck->node) ? "its boot does not end" : stuck->reason;
+        return decision;
+    }
+    auto const* const step = std::get_if<Step>(&decision);
+    return step != nullptr && !step->loss.empty() ? std::optional(decision) : std::nullopt;
+}
+
 } // namespace
 
 Progress progress_of(Node const& node)
@@ -88,35 +113,25 @@ std::vector<std::string> peers_to_try(Facts const& facts, Node const& node)
     return names;
 }
 
-std::optional<Decision> step_for_stall(Facts const& facts, Wait const& wait, Wanted const& wanted, Tried const& tried,
-                                       bool is_over)
+std::optional<Decision> step_for_stall(Facts const& facts, Stall const& stall)
 {
-    if (auto const stuck = stuck_at_network(facts, is_over)) {
+    auto const& wanted = stall.wanted;
+    if (auto const stuck = stuck_at_network(facts, stall.is_over)) {
         return *stuck;
     }
-    if (!is_over) {
+    if (!stall.is_over) {
         return std::nullopt;
     }
     for (auto const& node : facts.nodes) {
         if (node.is_unresponsive && !node.serves && !node.crash_loop) {
             if (wanted.node.empty() || wanted.node == node.name) {
-                return step_for_hung(facts, node, wanted, tried);
+                return step_for_hung(facts, node, wanted, stall.tried);
             }
             return Stuck{node.name, "its process is running, but does not answer",
                          "Recover it, too: rmqha failover recover --cluster"};
         }
     }
-    auto const& node = facts.node(wait.node);
-    if (!node.serves && node.process == runner::ProcessState::running && !facts.serving().empty() &&
-        !tried.emptied.contains(node.name)) {
-        return Stuck{
-            node.name, wait.reason,
-            fmt::format(
-                "Check its log: {}\nTo wait longer, run the same command again. If its data is beyond repair, bring it "
-                "back empty: rmqha failover recover {} --replace",
-                node.places.log, node.name)};
-    }
-    return std::nullopt;
+    return after_timeouts(facts, stall);
 }
 
 } // namespace rmqha::recover

@@ -13,8 +13,14 @@ Progress progress_of_boots(Facts const& facts);
 /// Whom the node is to try in an inquiry: those that run, and that it is not known to be connected to.
 std::vector<std::string> peers_to_try(Facts const& facts, Node const& node);
 
-/// By the facts of an inquiry. `is_over`: see procedure::Work::inquire().
-std::optional<Decision> step_for_stall(Facts const& facts, Wait const& wait, Wanted const& wanted, Tried const& tried,
-                                       bool is_over);
+struct Stall {
+    Wait const& wait;
+    bool is_over; ///< see procedure::Work::inquire()
+    Wanted const& wanted;
+    Tried const& tried;
+    std::function<Decision(Facts const&, Tried const&)> decide; ///< as it has come to the wait
+};
+/// By the facts of an inquiry.
+std::optional<Decision> step_for_stall(Facts const& facts, Stall const& stall);
 
 } // namespace rmqha::recover
