@@ -296,7 +296,9 @@ std::optional<Decision> step_for_replicas(Facts const& facts, Wanted const& want
         return *stuck;
     }
     auto nodes = nodes_in_service(facts);
-    std::erase_if(nodes, [&](std::string const& node) { return !wanted.node.empty() && node != wanted.node; });
+    std::erase_if(nodes, [&](std::string const& node) {
+        return !wanted.node.empty() && node != wanted.node && !tried.contains("renew", node);
+    });
     std::stable_partition(nodes.begin(), nodes.end(),
                           [&](std::string const& node) { return has_lost_data(node, facts, tried); });
     auto growing = tried;

@@ -49,7 +49,7 @@ void Tried::add_failure(Step const& step)
 
 void Tried::resume(procedure::Journal::Line const& line)
 {
-    if (line.state == "done") {
+    if (line.state == "done" || (line.state == "begun" && line.to == "renew")) { // its member may be missing
         steps.emplace(line.to, line.node);
     } else if (line.state == "begun" && (line.to == "replace" || line.to == "join")) {
         renewed.insert(line.node); // how far it got nobody knows
