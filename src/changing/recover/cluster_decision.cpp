@@ -194,25 +194,6 @@ std::optional<Step> start_of_voter(Facts const& facts, Step step, std::vector<St
     return step;
 }
 
-/// How to go on without the nodes that cannot boot with the cluster's data. Empty if that would leave all or none.
-std::string rescue_advice(Facts const& facts, Tried const& tried, std::vector<Stuck> const& failed)
-{
-    Names lost;
-    for (auto const& node : facts.nodes) {
-        bool const only_waits = node.life.trouble && node.life.trouble->kind == logs::Kind::peers_timeout;
-        bool const has_failed =
-            !only_waits && tried.started.contains(node.name) && std::ranges::count(failed, node.name, &Stuck::node) > 0;
-        if (!node.unreached.empty() || is_outside(facts, node) || is_damaged(node, tried) || has_failed) {
-            lost.push_back(node.name);
-        }
-    }
-    return lost.empty() || lost.size() == facts.nodes.size()
-               ? ""
-               : fmt::format("\nIf the data of {} is lost for good, the others can continue without it: rmqha failover "
-                             "recover --lost {}",
-                             fmt::join(lost, " and "), fmt::join(lost, " "));
-}
-
 /// Those that have to be there do not come back.
 Decision without_the_last(Facts const& facts, Wanted const& wanted, Tried const& tried, Stuck const& stuck)
 {
@@ -295,6 +276,24 @@ Node const* last_to_stop(Facts const& facts)
         }
     }
     return last;
+}
+
+std::string rescue_advice(Facts const& facts, Tried const& tried, std::vector<Stuck> const& failed)
+{
+    Names lost;
+    for (auto const& node : facts.nodes) {
+        bool const only_waits = node.life.trouble && node.life.trouble->kind == logs::Kind::peers_timeout;
+        bool const has_failed =
+            !only_waits && tried.started.contains(node.name) && std::ranges::count(failed, node.name, &Stuck::node) > 0;
+        if (!node.unreached.empty() || is_outside(facts, node) || is_damaged(node, tried) || has_failed) {
+            lost.push_back(node.name);
+        }
+    }
+    return lost.empty() || lost.size() == facts.nodes.size()
+               ? ""
+               : fmt::format("\nIf the data of {} is lost for good, the others can continue without it: rmqha failover "
+                             "recover --lost {}",
+                             fmt::join(lost, " and "), fmt::join(lost, " "));
 }
 
 void add_force_boot(std::vector<Command>& commands, Node const& node)

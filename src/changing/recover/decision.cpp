@@ -281,6 +281,15 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
     if (step != nullptr ? step->code != "resume" : std::holds_alternative<Done>(decision)) {
         decision = step_for_partition(facts, wanted, tried).value_or(decision);
     }
+    auto const lacks_majority = [](Node const* one) {
+        return one->uses_khepri() && 2 * one->running.size() <= one->members.size();
+    };
+    if (auto* const stuck = std::get_if<Stuck>(&decision);
+        stuck != nullptr && stuck->commands.empty() && std::ranges::any_of(facts.serving(), lacks_majority)) {
+        auto const advice = rescue_advice(facts, tried, {});
+        stuck->remedy +=
+            stuck->remedy.contains(advice.substr(std::min(advice.find("--lost"), advice.size()))) ? "" : advice;
+    }
     if (!std::holds_alternative<Done>(decision)) {
         return decision;
     }

@@ -95,6 +95,8 @@ std::vector<std::string> outliving(Facts const& facts, Node const& node);
 Node const* last_to_stop(Facts const& facts);
 /// What makes a node with Mnesia boot without waiting for those.
 void add_force_boot(std::vector<Command>& commands, Node const& node);
+/// How to go on without the nodes that cannot boot with the cluster's data. Empty if that would leave all or none.
+std::string rescue_advice(Facts const& facts, Tried const& tried, std::vector<Stuck> const& failed);
 /// For a cluster none of whose nodes serves.
 Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried const& tried);
 /// A wait for a node that runs and serves, by its log or for all that is known, though it did not answer its tools: one
