@@ -37,12 +37,12 @@ bool is_outside(Facts const& facts, Node const& node)
 Names first_to_start(Facts const& facts, bool mnesia)
 {
     Names names;
-    for (auto const& node : facts.nodes) {
+    for (auto const& name : by_recency(facts)) {
+        auto const& node = facts.node(name);
         if (!is_outside(facts, node) && (!mnesia || (node.outlived_by && outliving(facts, node).empty()))) {
             names.push_back(node.name);
         }
     }
-    sort_by_recency(facts, names);
     return names;
 }
 
@@ -144,13 +144,11 @@ Step force(Node const& node, std::string const& reason)
 /// from any of them. Only a forced boot makes the newest count.
 std::optional<Decision> step_for_snapshots(Facts const& facts, Names const& first, Tried const& tried)
 {
-    constexpr auto k_log_interval =
-        std::chrono::minutes(5); // Mnesia rewrites its log up to three minutes after a change
     if (first.empty()) {
         return std::nullopt;
     }
     auto const& newest = facts.node(first.front());
-    auto const advantage = advantage_of(facts, newest, first, k_log_interval);
+    auto const advantage = advantage_of(facts, newest, first, k_mnesia_log_interval);
     if (advantage.empty()) {
         return std::nullopt;
     }
@@ -176,11 +174,11 @@ std::optional<Decision> step_for_snapshots(Facts const& facts, Names const& firs
 std::optional<Step> start_of_voter(Facts const& facts, Step step, std::vector<Stuck> const& failed, std::size_t voters,
                                    Tried const& tried)
 {
+    if (has_newer_majority(facts, step, voters, facts.nodes.size())) {
+        return std::nullopt;
+    }
     if (step.code != "start" || !must_start_in_order(facts)) {
         return step;
-    }
-    if (2 * voters > facts.nodes.size()) {
-        return std::nullopt;
     }
     for (auto const& stuck : failed) {
         auto const& node = facts.node(stuck.node);
@@ -269,7 +267,8 @@ Names outliving(Facts const& facts, Node const& node)
 Node const* last_to_stop(Facts const& facts)
 {
     Node const* last = nullptr;
-    for (auto const& node : facts.nodes) {
+    for (auto const& name : by_recency(facts)) {
+        auto const& node = facts.node(name);
         if (node.outlived_by && !is_outside(facts, node) &&
             (last == nullptr || outliving(facts, node).size() < outliving(facts, *last).size())) {
             last = &node;

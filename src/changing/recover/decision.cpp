@@ -16,7 +16,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <ranges>
 
 namespace rmqha::recover {
 namespace {
@@ -213,8 +212,7 @@ Decision step_for_member(Facts const& facts, std::string const& name, Tried cons
 /// and joins the others. Lost nodes are left out, unless they are reached.
 Decision step_for_each(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
-    auto names = facts.nodes | std::views::transform(&Node::name) | std::ranges::to<std::vector>();
-    sort_by_recency(facts, names);
+    auto names = by_recency(facts);
     std::ranges::stable_sort(
         names, {}, [&](auto const& name) { return facts.node(name).serves ? facts.node(name).running.size() : 0; });
     Decision found = Done{};

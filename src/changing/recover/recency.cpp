@@ -52,9 +52,11 @@ base::Told<std::chrono::seconds> last_write_of(runner::Runner& runner, Node cons
     return std::chrono::seconds(std::ranges::max(times)) - skew;
 }
 
-void sort_by_recency(Facts const& facts, std::vector<std::string>& names)
+std::vector<std::string> by_recency(Facts const& facts)
 {
+    auto names = facts.nodes | std::views::transform(&Node::name) | std::ranges::to<std::vector>();
     std::ranges::stable_sort(names, {}, [&](auto const& name) { return lag_of(facts, facts.node(name)); });
+    return names;
 }
 
 bool must_start_in_order(Facts const& facts)
@@ -74,6 +76,12 @@ std::string advantage_of(Facts const& facts, Node const& node, std::vector<std::
         }
     }
     return {};
+}
+
+bool has_newer_majority(Facts const& facts, Step const& step, std::size_t booting, std::size_t size)
+{
+    return step.code == "start" && !facts.node(step.node).outlived_by && must_start_in_order(facts) &&
+           2 * booting > size;
 }
 
 std::optional<Wait> wait_for_newer(Facts const& facts, Step const& step)

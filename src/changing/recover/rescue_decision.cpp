@@ -1,6 +1,7 @@
 #include "orchestrator/remedies.hpp"
 #include "recover/declarations.hpp"
 #include "recover/given_up.hpp"
+#include "recover/recency.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/rescue_steps.hpp"
 #include "recover/sides_advice.hpp"
@@ -160,18 +161,36 @@ bool starts_later(Facts const& survivors, Node const& node, Tried const& tried)
            });
 }
 
-/// The first step for any survivor, else what keeps one, else what to wait for.
-Decision step_for_survivors(Facts const& survivors, Tried const& tried)
+/// With Mnesia, whether they seem to be snapshots of different ages. They would all boot at once, and the older ones
+/// could win. So the newest is forced before the others start.
+bool are_snapshots(Facts const& survivors)
+{
+    auto const* const latest = last_to_stop(survivors);
+    auto const names = by_recency(survivors);
+    return latest != nullptr && latest->name == names.front() && must_start_in_order(survivors) &&
+           !advantage_of(survivors, *latest, names, k_mnesia_log_interval).empty();
+}
+
+/// The first step for any survivor, else what keeps one, else what to wait for. `size`: of the cluster with the lost
+/// nodes.
+Decision step_for_survivors(Facts const& survivors, std::size_t size, Tried const& tried)
 {
     Decision found = Done{};
-    for (auto const& node : survivors.nodes) {
-        if (starts_later(survivors, node, tried)) {
+    std::size_t booting = 0;
+    for (auto const& name : by_recency(survivors)) {
+        if (starts_later(survivors, survivors.node(name), tried)) {
             continue;
         }
-        auto decision = step_for_node(survivors, node.name, tried);
+        auto decision = step_for_node(survivors, name, tried);
         if (auto const* const step = std::get_if<Step>(&decision)) {
-            return with_losses(*step, survivors);
+            if ((booting > 0 && are_snapshots(survivors)) || has_newer_majority(survivors, *step, booting, size)) {
+                continue;
+            }
+            return wait_for_newer(survivors, *step)
+                .transform([](auto const& wait) { return Decision(wait); })
+                .value_or(with_losses(*step, survivors));
         }
+        booting += std::holds_alternative<Wait>(decision) ? 1U : 0U;
         if (std::holds_alternative<Done>(found) || std::holds_alternative<Stuck>(decision)) {
             found = std::move(decision);
         }
@@ -207,7 +226,7 @@ std::optional<Step> mnesia_boot_step(Facts const& facts, Facts const& survivors,
     bool const can_force = latest->may_have_mirrors || moves_data
                                ? runs && latest->life.awaits
                                : runs || latest->places.platform != runner::Platform::kubernetes;
-    if ((!outlived && !all_wait) || !can_force) {
+    if ((!outlived && !all_wait && !are_snapshots(survivors)) || !can_force) {
         return std::nullopt;
     }
     auto step_options = options;
@@ -259,7 +278,7 @@ Decision boot_step(Facts const& facts, Facts const& survivors, RescueOptions con
         return *std::move(step);
     }
     if (was_forced(tried)) {
-        return step_for_survivors(survivors, tried);
+        return step_for_survivors(survivors, survivors.nodes.size() + options.lost.size(), tried);
     }
     auto const serving = survivors.serving();
     auto const has_stopped_mirrors = [](Node const& node) {
@@ -269,7 +288,7 @@ Decision boot_step(Facts const& facts, Facts const& survivors, RescueOptions con
         std::ranges::none_of(tried.steps, [](auto const& step) { return step.first == "promote-mirrors"; })) {
         return promote_mirrors(facts, options, *serving.front());
     }
-    auto decision = step_for_survivors(survivors, tried);
+    auto decision = step_for_survivors(survivors, survivors.nodes.size() + options.lost.size(), tried);
     if (std::holds_alternative<Wait>(decision) && survivors.census) {
         for (auto const& plan : plan_rescue(*survivors.census, options.lost)) {
             if (plan.group.kind == ReplicaGroup::Kind::metadata && plan.outcome == GroupPlan::Outcome::forced) {
@@ -321,10 +340,15 @@ Decision rescue_step(Facts const& facts, RescueOptions const& options, Tried con
     if (auto const stuck = stuck_at_emptied(facts, survivors, options, tried)) {
         return *stuck;
     }
+    if (auto const decision = step_for_partition(survivors, {}, tried)) {
+        auto const* const step = std::get_if<Step>(&*decision);
+        return step != nullptr ? with_losses(*step, survivors) : *decision;
+    }
     if (survivors.serving().size() < survivors.nodes.size()) {
         return boot_step(facts, survivors, options, tried);
     }
-    if (auto decision = step_for_survivors(survivors, tried); !std::holds_alternative<Done>(decision)) {
+    if (auto decision = step_for_survivors(survivors, survivors.nodes.size() + options.lost.size(), tried);
+        !std::holds_alternative<Done>(decision)) {
         return decision;
     }
     for (auto const& node : survivors.nodes) { // its members of quorum queues are stopped, and cannot be compared
