@@ -494,6 +494,9 @@ stays missing, or a critical finding about nodes, partitions, alarms, listeners,
 reported after a minute, and the exit code is 1. So is a certificate that clients reject, and a login of the context
 that the nodes refuse. Other findings are shown as warnings; the cluster then "needs no recovery", but is not called healthy.
 
+A booting node deletes a damaged index file of a classic queue, with its messages. For a day after that boot, *recover* names such
+queues and exits with 3. RabbitMQ 3 logs nothing of it for queues of version 1.
+
 Name all nodes of the cluster, in the context or by *--node*. With *--cluster*, a node in maintenance also
 ends in exit code 1; *recover* does not revive that node, because the maintenance may be intended. These are the
 possible steps:

@@ -55,7 +55,8 @@ ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string
     if (!report.facts.orchestrator.gap.empty()) {
         context.console.warn("cannot read the StatefulSet: " + report.facts.orchestrator.gap);
     }
-    report.has_doubts = !doubts.empty();
+    report.damaged = recover::damaged_queues(report.facts, context.clock.wall());
+    report.has_doubts = !doubts.empty() || !report.damaged.empty();
     report.abridges = context.console.answers_to_terminal() && !context.console.layout().verbose;
     report.given_up = recover::given_up_nodes(report.facts);
     add_context_option(context, report.stuck);
@@ -66,7 +67,7 @@ ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string
     }
     bool const whole = std::ranges::all_of(
         report.entries, [](auto const& entry) { return entry.problem.empty() || entry.step.is_checked; });
-    return whole && is_healthy(report.comparison) ? ExitCode::ok : ExitCode::partial;
+    return whole && report.damaged.empty() && is_healthy(report.comparison) ? ExitCode::ok : ExitCode::partial;
 }
 
 void add_decisions(RecoveryReport& report, std::vector<procedure::Decision> const& decisions,

@@ -43,16 +43,13 @@ ordered_json group_plan_json(recover::GroupPlan const& plan)
     return json;
 }
 
-std::string emptied_note(std::vector<recover::ReplicaGroup> const& queues)
+std::string loss_note(char const* heading, std::vector<recover::ReplicaGroup> const& queues)
 {
     std::string text;
     for (auto const& queue : queues) {
         text += fmt::format("  {}, on {}\n", recover::label_of(queue), queue.members.front().node);
     }
-    return text.empty() ? ""
-                        : "These had their only replica on a node that came back without its data,\nand have lost "
-                          "their messages:\n" +
-                              text + "\n";
+    return text.empty() ? "" : fmt::format("{}:\n{}\n", heading, text);
 }
 
 std::string single_replica_note(recover::Facts const& facts)
@@ -131,7 +128,12 @@ std::string recovery_page(RecoveryReport const& report)
         text += fmt::format("would wait: {}\n", reason);
     }
     text += text.empty() ? "" : "\n";
-    text += report.comparison ? comparison_page(report.comparison) : emptied_note(report.emptied);
+    text += report.comparison ? comparison_page(report.comparison)
+                              : loss_note("These had their only replica on a node that came back without its "
+                                          "data,\nand have lost their messages",
+                                          report.emptied);
+    text +=
+        loss_note("These have lost messages, because their node deleted a damaged file at its boot", report.damaged);
     if (report.stuck) {
         return text + stuck_text(*report.stuck, report.remedy);
     }
@@ -191,6 +193,9 @@ ordered_json recovery_json(RecoveryReport const& report)
     }
     for (auto const& queue : report.emptied) {
         json["emptied"].push_back({{"vhost", queue.vhost}, {"name", queue.name}, {"node", queue.members.front().node}});
+    }
+    for (auto const& queue : report.damaged) {
+        json["damaged"].push_back({{"vhost", queue.vhost}, {"name", queue.name}, {"node", queue.members.front().node}});
     }
     add_comparison(json, report.comparison);
     if (!report.given_up.empty()) {

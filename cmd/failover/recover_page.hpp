@@ -29,7 +29,8 @@ struct RecoveryReport {
     std::vector<recover::ReplicaGroup> emptied{}; ///< see recover::Outcome
     bool has_doubts = false; ///< `monitor check` has findings that no recovery mends, or could not be run
     std::optional<recover::Comparison> comparison{};
-    bool abridges = false; ///< long Erlang expressions, also in a dry run
+    std::vector<recover::ReplicaGroup> damaged{}; ///< see recover::damaged_queues()
+    bool abridges = false;                        ///< long Erlang expressions, also in a dry run
 };
 
 /// A line for each queue that --lost costs something, and their number for those that lose nothing.

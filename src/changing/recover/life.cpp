@@ -1,6 +1,7 @@
 #include "recover/life.hpp"
 
 #include "logs/streams.hpp"
+#include "logs/words.hpp"
 #include "release/features.hpp"
 
 #include <algorithm>
@@ -78,6 +79,23 @@ std::size_t different_lines(std::string_view log)
     return seen.size();
 }
 
+/// "<0.349.0> Deleting invalid v2 segment file PATH", and later "<0.349.0> Queue NAME in vhost VHOST dropped 0/0/0
+/// ...".
+std::set<std::pair<std::string, std::string>> damaged_queues_in(std::string_view log)
+{
+    constexpr std::string_view k_deletion = "> Deleting invalid v2 segment file ";
+    constexpr std::string_view k_vhost = " in vhost ";
+    std::set<std::pair<std::string, std::string>> queues;
+    for (auto at = log.find(k_deletion); at != std::string_view::npos; at = log.find(k_deletion, at + 1)) {
+        auto const process = log.substr(0, at).substr(std::min(log.rfind('<', at), at));
+        auto const words = logs::between(log.substr(at), std::string(process) + "> Queue ", " dropped ");
+        if (auto const end = words.rfind(k_vhost); end != std::string_view::npos) {
+            queues.emplace(words.substr(end + k_vhost.size()), words.substr(0, end));
+        }
+    }
+    return queues;
+}
+
 Life::Join join_in(std::string_view log)
 {
     if (auto const ready = log.rfind("Server startup complete"); ready != std::string_view::npos) {
@@ -116,6 +134,7 @@ Life life_of(std::string_view log)
     }
     life.lines = life.state == Life::State::serves ? 0 : different_lines(log);
     life.was_denied = log.find("eacces") != std::string_view::npos;
+    life.damaged_queues = damaged_queues_in(log);
     life.met_read_only = log.contains("erofs");
     life.has_schema_conflict = log.find("merge_schema_failed") != std::string_view::npos;
     constexpr std::string_view k_wait = "Waiting for Khepri projections"; // once in every boot of RabbitMQ 3.13

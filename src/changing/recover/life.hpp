@@ -3,6 +3,7 @@
 #include "logs/event.hpp"
 
 #include <optional>
+#include <set>
 #include <string_view>
 
 namespace rmqha::recover {
@@ -34,6 +35,9 @@ struct Life {
     std::size_t lines = 0;                           ///< different ones, since it booted; counted until it serves
     std::optional<logs::Time> served{};              ///< when it last began to
     bool met_read_only = false;                      ///< a file system, since it booted
+
+    /// Vhost and name of the classic queues of which its last boot has deleted a damaged file.
+    std::set<std::pair<std::string, std::string>> damaged_queues{};
 
     /// Its last boot has not come to an end, or has failed.
     bool has_booted_in_vain() const { return booted && served < booted; }

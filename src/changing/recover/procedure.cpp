@@ -176,6 +176,22 @@ Outcome recover(std::vector<std::string> const& nodes, Wanted const& wanted, pro
     return recovery.outcome(procedure::run(recovery, world));
 }
 
+std::vector<ReplicaGroup> damaged_queues(Facts const& facts, std::chrono::system_clock::time_point now)
+{
+    std::vector<ReplicaGroup> queues;
+    for (auto const& node : facts.nodes) {
+        for (auto const& [vhost, name] : node.life.damaged_queues) {
+            if (node.life.booted > now - std::chrono::days(1)) {
+                queues.push_back({.kind = ReplicaGroup::Kind::classic,
+                                  .vhost = vhost,
+                                  .name = name,
+                                  .members = {{.node = node.name}}});
+            }
+        }
+    }
+    return queues;
+}
+
 std::vector<std::string> census_nodes(Facts const& facts)
 {
     auto const given_up = given_up_nodes(facts);

@@ -31,6 +31,9 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
 std::vector<Decision> plan_recovery(Facts const& facts, Wanted const& wanted, Tried const& tried,
                                     procedure::World const& world);
 
+/// The classic queues of which a boot in the last day has deleted messages, because a file was damaged. Pure.
+std::vector<ReplicaGroup> damaged_queues(Facts const& facts, std::chrono::system_clock::time_point now);
+
 /// The nodes that the census asks: those that serve in the cluster that is kept. Pure.
 std::vector<std::string> census_nodes(Facts const& facts);
 
