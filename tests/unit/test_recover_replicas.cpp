@@ -79,13 +79,13 @@ TEST_CASE("a stream that has lost a replica gets it back", "[recover]")
     CHECK(plan_for(with_dead_queue) == StepNames{"grow rabbit@b", "stuck rabbit@a"});
 
     recover::Tried tried;
-    for (int i = 0; i < 5; ++i) {
-        tried.add("grow", k_b, {});
+    for (int i = 0; i < 3; ++i) {
+        tried.add(step, {}, {.said = "not permitted"});
     }
     next_is<recover::Wait>(facts, {.node = k_b}, tried);
     facts.settled = true;
     CHECK(next_is<recover::Stuck>(facts, {.node = k_b}, tried).reason ==
-          R"(has no replica of stream "q" in vhost "/")");
+          R"(has no replica of stream "q" in vhost "/", and the step "grow" did not help: not permitted)");
 }
 
 TEST_CASE("only queues that lack a member are grown, whatever their names", "[recover]")
