@@ -422,7 +422,16 @@ TEST_CASE("what does not come to an end by the deadline is told, with what it wa
     Scene scene;
     scene.log(k_b, k_boot_step);
     scene.runner.process(k_b, ProcessState::running);
-    CHECK_THROWS_WITH(scene.recover(), Catch::Contains("rabbit@b is starting"));
+    SECTION("it makes progress")
+    {
+        auto log = k_boot_step;
+        scene.waits = [&] { scene.log(k_b, log += log_line(11, "info", std::string(log.size() / 1000, 'x'))); };
+        CHECK_THROWS_WITH(scene.recover(), Catch::Contains("rabbit@b is starting"));
+    }
+    SECTION("it makes none, and is given up earlier")
+    {
+        CHECK(scene.recover().stuck.value().reason == "no progress for 3m: its boot does not end");
+    }
 }
 
 TEST_CASE("a host that tells nothing at the deadline is not blamed, and what was begun is not forgotten", "[recover]")

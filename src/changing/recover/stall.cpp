@@ -78,7 +78,8 @@ std::optional<Decision> after_timeouts(Facts facts, Stall const& stall)
         return decision;
     }
     auto const* const step = std::get_if<Step>(&decision);
-    return step != nullptr && !step->loss.empty() ? std::optional(decision) : std::nullopt;
+    return step != nullptr && (!step->loss.empty() || !waiting.contains(step->node)) ? std::optional(decision)
+                                                                                     : std::nullopt;
 }
 
 } // namespace
