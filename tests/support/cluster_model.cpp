@@ -23,7 +23,7 @@ Set voters(Cluster const& cluster, unsigned node)
     return nodes_where([&](unsigned i) {
         auto const& host = cluster.hosts[i];
         return cluster.is_sound(i) && (host.run == Run::booting || host.run == Run::serving) &&
-               host.cookie == cluster.hosts[node].cookie;
+               cluster.are_connected(i, node);
     });
 }
 
@@ -46,7 +46,7 @@ bool has_quorum(Cluster const& cluster)
 
 void require_named(Cluster const& cluster, unsigned queue)
 {
-    if (!cluster.named.has(queue)) {
+    if (!cluster.named[queue]) {
         throw Violation("2: a queue is deleted or emptied without having been named");
     }
 }
@@ -84,8 +84,13 @@ void delete_queue(Cluster& cluster, unsigned queue)
 void become_member(Cluster& cluster, unsigned node)
 {
     cluster.members.add(node);
-    cluster.hosts[node].files = {
-        .disk = Disk::current, .members = cluster.members, .outlived_by = cluster.members, .is_new = true};
+    auto const peer = static_cast<unsigned>(
+        std::countr_zero(nodes_where([&](unsigned i) { return i != node && voters(cluster, node).has(i); }).bits));
+    cluster.hosts[node].files = {.disk = Disk::current,
+                                 .members = cluster.members,
+                                 .outlived_by = cluster.members,
+                                 .is_new = true,
+                                 .side = cluster.hosts.at(peer).files.side};
 }
 
 Boot boot_result(Cluster const& cluster, unsigned node)
@@ -102,7 +107,7 @@ Boot boot_result(Cluster const& cluster, unsigned node)
     }
     for (auto const i : k_nodes) {
         auto const& other = cluster.hosts[i];
-        if (files.members.has(i) && other.run == Run::serving && other.cookie == cluster.hosts[node].cookie) {
+        if (files.members.has(i) && other.run == Run::serving && cluster.are_connected(i, node)) {
             return Boot::disagrees;
         }
     }
@@ -110,6 +115,36 @@ Boot boot_result(Cluster const& cluster, unsigned node)
         throw Violation("3: a node that was removed is forced to boot");
     }
     return files.is_forced || (files.outlived_by.bits & ~voters(cluster, node).bits) == 0 ? Boot::fine : Boot::waits;
+}
+
+void require_newest(Cluster const& cluster, unsigned position)
+{
+    auto const is_newer = [&](unsigned i) {
+        auto const& host = cluster.hosts[i];
+        return cluster.is_sound(i) && host.files.position > position && host.power == Power::on &&
+               !cluster.condemned.has(i);
+    };
+    if (!cluster.may_lose_newest && std::ranges::any_of(k_nodes, is_newer)) {
+        throw Violation("3: older data wins over newer without a question");
+    }
+}
+
+/// Mnesia takes the tables of any node that runs; here, that of its own side if there is one. If none does, and it is
+/// not forced, it takes those of the oldest.
+void load_tables(Cluster& cluster, unsigned node)
+{
+    auto& files = cluster.hosts[node].files;
+    auto const peers = voters(cluster, node);
+    auto const serving = nodes_where([&](unsigned i) { return peers.has(i) && cluster.hosts[i].run == Run::serving; });
+    auto const own_side =
+        nodes_where([&](unsigned i) { return serving.has(i) && cluster.hosts[i].files.side == files.side; });
+    for (auto const i : k_nodes) {
+        if (serving.has(i) && own_side.size() == 0) {
+            files.side = cluster.hosts[i].files.side;
+        } else if (serving.size() == 0 && (files.is_forced ? i == node : peers.has(i))) {
+            require_newest(cluster, cluster.hosts[i].files.position);
+        }
+    }
 }
 
 void go_on_booting(Cluster& cluster, unsigned node)
@@ -122,16 +157,47 @@ void go_on_booting(Cluster& cluster, unsigned node)
         }
     }
     host.boot = boot_result(cluster, node);
+    if (host.boot == Boot::fine && !cluster.has_khepri && cluster.is_sound(node)) {
+        load_tables(cluster, node);
+    }
     host.run = host.boot == Boot::fine ? Run::serving : host.boot == Boot::waits ? Run::booting : Run::stopped;
     host.files.is_forced = host.files.is_forced && host.run != Run::serving;
+}
+
+/// As badly as Raft allows: the oldest member that a majority would vote for.
+void elect(Cluster& cluster)
+{
+    std::vector<unsigned> positions;
+    for (auto const i : k_nodes) {
+        if (cluster.online().has(i)) {
+            positions.push_back(cluster.hosts[i].files.position);
+        }
+    }
+    std::ranges::sort(positions);
+    require_newest(cluster, positions.at(static_cast<std::size_t>(cluster.replicas.size() / 2)));
+    for (auto& host : cluster.hosts) {
+        host.files.position = 0;
+    }
 }
 
 /// What running members tell each other.
 void replicate(Cluster& cluster)
 {
+    if (has_quorum(cluster)) {
+        elect(cluster);
+    }
+    auto const serving = nodes_where([&](unsigned i) { return cluster.hosts[i].run == Run::serving; });
     for (auto const i : k_nodes) {
+        auto& reported = cluster.hosts[i].partitioned_from; // it is forgotten only as a whole
+        reported = serving.has(i) && (reported.bits & serving.bits) != 0 ? reported : Set{};
         auto& files = cluster.hosts[i].files;
-        if (cluster.is_sound(i) && cluster.hosts[i].run == Run::serving) {
+        for (auto const other : k_nodes) {
+            if (serving.has(i) && serving.has(other) && cluster.is_sound(i) && cluster.is_sound(other) &&
+                files.side != cluster.hosts[other].files.side) {
+                reported.add(other);
+            }
+        }
+        if (cluster.is_sound(i) && serving.has(i)) {
             files.members = cluster.members;
             files.outlived_by = cluster.seen_by(i);
             files.disk = has_quorum(cluster) ? Disk::current : files.disk;
@@ -143,7 +209,7 @@ void replicate(Cluster& cluster)
 bool act(Cluster& cluster, unsigned node, runner::Act what)
 {
     auto& host = cluster.hosts[node];
-    if (what == runner::Act::stop) {
+    if (what == runner::Act::stop || what == runner::Act::kill) {
         host.run = Run::stopped;
         host.boot = host.boot == Boot::waits ? Boot::fine : host.boot;
     } else if (what == runner::Act::resume) {
@@ -222,7 +288,9 @@ bool evaluate(Cluster& cluster, unsigned node, Words const& argv)
     } else if (calls("shrink_all")) {
         shrink(cluster, number_of(argv.back()));
     } else if (calls("delete_member")) {
-        shrink(cluster, node);
+        if (!cluster.hosts[node].files.has_replica) {
+            shrink(cluster, node);
+        }
     } else if (calls("internal_delete")) {
         bool const declares = calls("rabbit_amqqueue:declare");
         for (unsigned queue = 0; queue < k_quorum; ++queue) {
@@ -248,7 +316,7 @@ bool run_tool(Cluster& cluster, unsigned node, Words const& argv)
     auto const& verb = argv[1];
     if (verb == "force_boot") {
         host.files.is_forced = true;
-    } else if (host.run == Run::stopped || host.run == Run::paused) {
+    } else if (host.run == Run::stopped || host.run == Run::paused || host.run == Run::hung) {
         return false;
     } else if (verb == "stop_app") {
         host.run = Run::app_stopped;
@@ -260,9 +328,12 @@ bool run_tool(Cluster& cluster, unsigned node, Words const& argv)
         return join(cluster, node, number_of(argv[2]));
     } else if (verb == "eval") {
         return evaluate(cluster, node, argv);
-    } else if (verb == "grow" && has_quorum(cluster)) {
+    } else if (verb == "delete_member") {
+        return shrink(cluster, node);
+    } else if (verb == "grow" && has_quorum(cluster) && !cluster.replicas.has(node)) {
         cluster.replicas.add(node);
         host.files.has_replica = true;
+        host.files.is_damaged = false;
     } else if (verb != "rebalance" && verb != "grow") {
         throw Violation("the model does not know " + verb);
     }
@@ -315,19 +386,32 @@ bool Cluster::is_sound(unsigned node) const
     return hosts[node].power != Power::gone && hosts[node].files.disk <= Disk::old;
 }
 
+Set Cluster::nodes() const
+{
+    return nodes_where([&](unsigned i) { return hosts[i].power != Power::absent; });
+}
+
+bool Cluster::are_connected(unsigned one, unsigned other) const
+{
+    return one == other ||
+           (hosts[one].cookie == hosts[other].cookie && !hosts[one].is_cut_off && !hosts[other].is_cut_off);
+}
+
 Set Cluster::seen_by(unsigned node) const
 {
     auto const is_inside = [&](unsigned i) { return is_sound(i) || hosts[i].files.is_drawn_in; };
     return nodes_where([&](unsigned i) {
         return i == node || (is_inside(node) && is_inside(i) && hosts[i].run == Run::serving &&
-                             hosts[i].cookie == hosts[node].cookie);
+                             are_connected(i, node) && hosts[i].files.side == hosts[node].files.side);
     });
 }
 
 Set Cluster::online() const
 {
-    return nodes_where(
-        [&](unsigned i) { return replicas.has(i) && hosts[i].files.has_replica && hosts[i].run == Run::serving; });
+    return nodes_where([&](unsigned i) {
+        return replicas.has(i) && hosts[i].files.has_replica && !hosts[i].files.is_damaged &&
+               (!hosts[i].is_cut_off || replicas.size() == 1) && hosts[i].run == Run::serving;
+    });
 }
 
 bool Cluster::obey(recover::Command const& command)
@@ -353,14 +437,6 @@ bool Cluster::pass_time()
         }
     }
     replicate(*this);
-    if (*this == before) {
-        for (auto& host : hosts) {
-            if (host.run == Run::booting) {
-                host.run = Run::stopped;
-                host.boot = Boot::timed_out;
-            }
-        }
-    }
     return *this != before;
 }
 

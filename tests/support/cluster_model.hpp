@@ -7,18 +7,18 @@
 #include <cstdint>
 #include <stdexcept>
 
-// Three hosts and what RabbitMQ does on them. The model obeys commands, and knows nothing of the rules of a recovery or
-// of its dry run. The cluster has the quorum queue "q", and a classic queue on each node: "c0" to "c2". A node that
-// runs as a cluster of its own may have one more: "own0" to "own2".
+// Two to five hosts, their network, and what RabbitMQ does on them. The model obeys commands, and knows nothing of the
+// rules of a recovery or of its dry run. The cluster has the quorum queue "q", and a classic queue on each node: "c0"
+// and so on. A node that runs as a cluster of its own may have one more: "own0" and so on.
 namespace rmqha::test::model {
 
-inline constexpr std::array<unsigned, 3> k_nodes{0, 1, 2};
-inline constexpr std::array k_queues{"c0", "c1", "c2", "own0", "own1", "own2", "q"};
-inline constexpr unsigned k_own = 3; ///< places in k_queues
-inline constexpr unsigned k_quorum = 6;
-inline constexpr std::uint8_t k_nowhere = 3;
+inline constexpr std::array<unsigned, 5> k_nodes{0, 1, 2, 3, 4};
+inline constexpr std::array k_queues{"c0", "c1", "c2", "c3", "c4", "own0", "own1", "own2", "own3", "own4", "q"};
+inline constexpr unsigned k_own = 5; ///< places in k_queues
+inline constexpr unsigned k_quorum = 10;
+inline constexpr std::uint8_t k_nowhere = 5;
 
-/// Of nodes, or of queues.
+/// Of nodes.
 struct Set {
     std::uint8_t bits = 0;
 
@@ -49,8 +49,8 @@ struct Violation : std::logic_error {
     using std::logic_error::logic_error;
 };
 
-enum class Power : std::uint8_t { on, off, gone };
-enum class Run : std::uint8_t { stopped, booting, serving, paused, app_stopped };
+enum class Power : std::uint8_t { on, off, gone, absent };
+enum class Run : std::uint8_t { stopped, booting, serving, paused, app_stopped, hung };
 enum class Disk : std::uint8_t { current, old, none, corrupt, foreign, forgotten };
 enum class Boot : std::uint8_t { fine, waits, corrupt, disagrees, timed_out };
 
@@ -64,6 +64,9 @@ struct Files {
     bool is_drawn_in = false;  ///< foreign, and taken over by the cluster's Khepri leader
     bool has_messages = false; ///< of its classic queue
     bool has_replica = false;  ///< of the quorum queue
+    bool is_damaged = false;   ///< that replica
+    std::uint8_t position = 0; ///< of its logs, if it is a snapshot that has not met the others yet
+    std::uint8_t side = 0;     ///< of a partition, whose metadata it has
 
     bool operator==(Files const&) const = default;
 };
@@ -73,6 +76,8 @@ struct Machine {
     Run run = Run::stopped;
     Boot boot = Boot::fine;
     char cookie = 'C';
+    bool is_cut_off = false; ///< from the other nodes, by a firewall
+    Set partitioned_from{};
     Files files{};
 
     bool operator==(Machine const&) const = default;
@@ -82,15 +87,21 @@ struct Machine {
 struct Cluster {
     bool has_khepri = false;
     bool has_discovery = false; ///< an empty node finds the others by itself, and they find it
-    std::array<Machine, 3> hosts{};
+    std::array<Machine, k_nodes.size()> hosts{};
     Set members{};
-    Set replicas{};                      ///< the members of the quorum queue
-    std::array<std::uint8_t, 6> homes{}; ///< of the classic queues that the cluster has
-    Set deleted_before{};                ///< the queues of nodes that were forgotten before the recovery
-    Set named{};                         ///< the queues whose loss the user has agreed to
-    Set condemned{};                     ///< the nodes whose data the user has chosen to give up
+    Set replicas{};                             ///< the members of the quorum queue
+    std::array<std::uint8_t, k_quorum> homes{}; ///< of the classic queues that the cluster has
+    Set deleted_before{};                       ///< the queues of nodes that were forgotten before the recovery
+    std::array<bool, k_queues.size()> named{};  ///< the queues whose loss the user has agreed to
+    Set condemned{};                            ///< the nodes whose data the user has chosen to give up
+
+    Set losers{};                 ///< the sides of a partition that were announced to lose
+    bool may_lose_newest = false; ///< the user has agreed to go on with older data
 
     bool operator==(Cluster const&) const = default;
+
+    Set nodes() const;
+    bool are_connected(unsigned one, unsigned other) const;
 
     /// It has a usable copy of the cluster's metadata, on a host that exists.
     bool is_sound(unsigned node) const;
@@ -101,12 +112,14 @@ struct Cluster {
 
     /// Returns whether the command succeeds. Throws Violation.
     bool obey(recover::Command const& command);
-    /// Lets boots go on, or time out if nothing else happens. Returns whether anything has changed.
+    /// Lets boots go on. Returns whether anything has changed.
     bool pass_time();
 };
 
 /// What rmqha sees on the hosts, without a census.
 recover::Facts observe(Cluster const& cluster);
+/// Adds what the nodes find when they try each other.
+void inquire(Cluster const& cluster, recover::Facts& facts);
 recover::Census census_of(Cluster const& cluster, std::vector<std::string> const& nodes);
 
 } // namespace rmqha::test::model

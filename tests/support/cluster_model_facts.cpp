@@ -1,5 +1,8 @@
 #include "recover/sides.hpp"
+#include "recover/stall.hpp"
 #include "support/cluster_model.hpp"
+
+#include <ranges>
 
 namespace rmqha::test::model {
 namespace {
@@ -13,6 +16,7 @@ recover::Life life_on(Cluster const& cluster, Machine const& host)
     using State = recover::Life::State;
     recover::Life life;
     life.booted = logs::Time{};
+    life.served = host.run != Run::booting && host.boot == Boot::fine ? life.booted : std::nullopt;
     life.state = host.run == Run::booting       ? State::boots
                  : host.run == Run::app_stopped ? State::stopped
                                                 : State::serves;
@@ -51,6 +55,7 @@ recover::Node node_on(Cluster const& cluster, unsigned i)
                    : host.run == Run::paused ? runner::ProcessState::paused
                                              : runner::ProcessState::running;
     node.serves = host.run == Run::serving;
+    node.no_answer = host.run == Run::hung ? "no answer in time" : "";
     node.life = life_on(cluster, host);
     node.cookie = host.cookie;
     node.has_data = host.run == Run::stopped && files.disk != Disk::none;
@@ -63,6 +68,8 @@ recover::Node node_on(Cluster const& cluster, unsigned i)
     }
     if (node.serves) {
         node.running = names_of(cluster.seen_by(i));
+        node.partitioned_from = names_of(host.partitioned_from);
+        node.partitioned = !node.partitioned_from.empty();
         node.alarms.emplace();
         node.drained.emplace();
         node.feature_flags["khepri_db"] = cluster.has_khepri;
@@ -102,8 +109,10 @@ recover::Census census_of(Cluster const& cluster, std::vector<std::string> const
 {
     auto const speaker = static_cast<unsigned>(nodes.front().back() - 'a');
     auto const& host = cluster.hosts[speaker];
-    auto const asked = nodes_where(
-        [&](unsigned i) { return recover::contains(nodes, name_of(i)) && cluster.hosts[i].cookie == host.cookie; });
+    auto const asked = nodes_where([&](unsigned i) {
+        return recover::contains(nodes, name_of(i)) && cluster.are_connected(i, speaker) &&
+               cluster.hosts[i].run != Run::hung;
+    });
     recover::Census census{
         .groups = {}, .has_queues = host.run == Run::serving, .members = names_of(host.files.members)};
     auto const has_store = nodes_where([&](unsigned i) {
@@ -135,20 +144,40 @@ recover::Census census_of(Cluster const& cluster, std::vector<std::string> const
     return census;
 }
 
+void inquire(Cluster const& cluster, recover::Facts& facts)
+{
+    for (auto& node : facts.nodes) {
+        auto const& host = cluster.hosts[static_cast<unsigned>(node.name.back() - 'a')];
+        node.is_unresponsive = host.run == Run::hung;
+        if (node.process != runner::ProcessState::running || node.is_unresponsive) {
+            continue;
+        }
+        for (auto const& peer : recover::peers_to_try(facts, node)) {
+            if (host.is_cut_off || cluster.hosts[static_cast<unsigned>(peer.back() - 'a')].is_cut_off) {
+                node.blockages.push_back({.node = node.name, .peer = peer, .port = 25672, .error = "timeout"});
+            }
+        }
+    }
+}
+
 recover::Facts observe(Cluster const& cluster)
 {
     recover::Facts facts{.nodes = {}, .stamp = "NOW", .settled = true};
-    for (auto const i : k_nodes) {
+    auto const nodes = k_nodes | std::views::take(cluster.nodes().size());
+    for (auto const i : nodes) {
         facts.nodes.push_back(node_on(cluster, i));
     }
     bool const reads_ids = recover::needs_cluster_ids(facts);
-    for (auto const i : k_nodes) {
+    for (auto const i : nodes) {
         auto& node = facts.nodes[i];
         auto const& files = cluster.hosts[i].files;
         if (node.unreached.empty() && files.disk != Disk::none) {
             node.data_age = files.is_new ? 1s : files.disk == Disk::foreign ? 3600s : 86400s;
             if (reads_ids || node.uses_khepri()) {
                 node.cluster_id = files.disk == Disk::foreign ? node.name : "first";
+            }
+            if (files.disk != Disk::foreign && (files.position > 0 || facts.serving().empty())) {
+                node.last_write = files.position * 1h + (files.disk == Disk::current ? 1h : 0h);
             }
         }
     }

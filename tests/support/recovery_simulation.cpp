@@ -1,11 +1,13 @@
 #include "support/recovery_simulation.hpp"
 
 #include "recover/rescue_steps.hpp"
+#include "recover/stall.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 
 namespace rmqha::test::model {
 namespace {
@@ -44,15 +46,36 @@ recover::Decision decide(Simulation const& state, recover::Facts& facts)
     };
     is_rescue(request) ? ask_survivors(facts, options, ask) : ask(census_nodes(facts));
     add_expectations(facts, state.inventory);
-    if (is_rescue(request)) {
-        return rescue_step(facts, options, state.tried);
+    recover::Wanted const wanted{.node = request.node.size() == 0 ? "" : names_of(request.node).front(),
+                                 .force_boot = request.force_boot,
+                                 .lost = options.lost,
+                                 .replace = request.replace};
+    auto const rule = [&](recover::Facts const& seen, recover::Tried const& tried) {
+        return is_rescue(request) ? rescue_step(seen, options, tried) : next_step(seen, wanted, tried);
+    };
+    auto decision = rule(facts, state.tried);
+    if (auto const* const wait = std::get_if<recover::Wait>(&decision);
+        wait != nullptr && !Cluster(state.cluster).pass_time()) {
+        inquire(state.cluster, facts);
+        return step_for_stall(facts, {*wait, true, wanted, state.tried, rule})
+            .value_or(recover::Stuck{wait->node, wait->reason, "none for " + wait->reason});
     }
-    return next_step(facts,
-                     {.node = request.cluster ? "" : names_of(request.node).front(),
-                      .force_boot = request.force_boot,
-                      .lost = options.lost,
-                      .replace = request.replace},
-                     state.tried);
+    auto const* const step = std::get_if<Step>(&decision);
+    auto const objection = step != nullptr ? state.tried.expectations.objection_to(*step) : std::nullopt;
+    return objection ? *objection : decision;
+}
+
+/// What the user learns from the question.
+void agree(Cluster& cluster, Step const& step)
+{
+    for (auto const& queue : step.lost_queues) {
+        cluster.named.at(static_cast<std::size_t>(std::ranges::find(k_queues, queue.name) - k_queues.begin())) = true;
+    }
+    cluster.may_lose_newest =
+        cluster.may_lose_newest || says(step.loss, "newer than that of") || says(step.loss, "changes made after");
+    for (auto const phrase : phrases_after(step.loss, "made only on ", ";")) {
+        cluster.losers.add(cluster.hosts[static_cast<unsigned>(std::countr_zero(nodes_in(phrase).bits))].files.side);
+    }
 }
 
 /// The next run knows only the journal, and the inventory.
@@ -70,19 +93,26 @@ Simulation killed(Simulation state, Step const& step)
     return state;
 }
 
+void open_firewalls(Cluster& cluster)
+{
+    for (auto& host : cluster.hosts) {
+        host.is_cut_off = false;
+    }
+}
+
 /// Returns whether all its commands have succeeded.
 bool take(Simulation& state, recover::Facts const& facts, Step const& step, std::vector<Simulation>* mishaps)
 {
     if (step.loss.empty() && recover::removal_in(step) && !is_rescue(state.request)) {
         throw Violation("1: a node is made to begin anew without a question");
     }
-    for (auto const& queue : step.loss.empty() ? std::vector<procedure::LostQueue>{} : step.lost_queues) {
-        state.cluster.named.add(static_cast<unsigned>(std::ranges::find(k_queues, queue.name) - k_queues.begin()));
+    if (!step.loss.empty()) {
+        agree(state.cluster, step);
     }
     add_step(state.inventory, facts, step);
     auto const end = [&](Simulation& one, bool has_succeeded) {
         if (has_succeeded || step.finishing) {
-            one.tried.add(step, std::nullopt);
+            one.tried.add(step, std::nullopt, {.has_failed = !has_succeeded});
         } else {
             one.tried.add_failure(step);
         }
@@ -93,6 +123,7 @@ bool take(Simulation& state, recover::Facts const& facts, Step const& step, std:
             end(mishaps->emplace_back(state), false);
         }
         if (!state.cluster.obey(command)) {
+            open_firewalls(state.cluster); // the error of RabbitMQ's tool says that it cannot connect
             return end(state, false);
         }
         if (mishaps != nullptr) {
@@ -109,11 +140,15 @@ void check_recovered(Simulation const& state, recover::Facts const& facts)
         nodes_where([&](unsigned i) { return cluster.is_sound(i) && cluster.hosts[i].run == Run::serving; });
     auto const wanted = state.request.cluster ? serving : state.request.node;
     bool is_well = serving == cluster.members && cluster.online() == cluster.replicas &&
-                   (wanted.bits & ~cluster.replicas.bits) == 0 && compare(state.inventory, facts).is_healthy();
-    for (auto const i : k_nodes) {
+                   ((wanted.bits & ~cluster.replicas.bits) == 0 || cluster.replicas.size() >= 3) &&
+                   compare(state.inventory, facts).is_healthy();
+    for (auto const i : k_nodes | std::views::take(cluster.nodes().size())) {
+        if (serving.has(i) && cluster.losers.has(cluster.hosts[i].files.side)) {
+            throw Violation("7: the side that was announced to lose goes on");
+        }
         bool const is_intact = cluster.homes[i] == i && cluster.hosts[i].files.has_messages;
-        is_well = is_well && (cluster.deleted_before.has(i) ||
-                              (serving.has(cluster.homes[i]) && (is_intact || cluster.named.has(i))));
+        is_well = is_well &&
+                  (cluster.deleted_before.has(i) || (serving.has(cluster.homes[i]) && (is_intact || cluster.named[i])));
         is_well = is_well && (!state.request.cluster || cluster.hosts[i].power != Power::on || serving.has(i));
     }
     if (!is_well) {
@@ -158,6 +193,13 @@ void follow(Simulation& state, recover::Stuck const& stuck)
         return;
     }
     auto const before = cluster;
+    if (says(stuck.remedy, "in the firewall")) {
+        open_firewalls(cluster);
+        return;
+    }
+    if (says(stuck.remedy, "give up its data")) {
+        cluster.condemned.bits |= nodes_in(stuck.node).bits;
+    }
     auto const keeps = nodes_where([&](unsigned i) { return cluster.is_sound(i) && !cluster.condemned.has(i); });
     if ((state.request.lost.bits & keeps.bits) != 0) { // the refusal shows them their mistake
         state.request = {.cluster = true};
@@ -216,7 +258,7 @@ std::string Simulation::key() const
         (key += queue.second) += {char(entry.loss == recover::Loss::queue), char(entry.queue.members.size()),
                                   char(entry.source == recover::Inventory::Source::disk)};
     }
-    return key += char(inventory.is_listed);
+    return key + char(inventory.is_listed) + tried.expectations.key();
 }
 
 bool Simulation::advance(std::vector<Simulation>* mishaps, std::string* trace)
@@ -245,9 +287,7 @@ bool Simulation::advance(std::vector<Simulation>* mishaps, std::string* trace)
     }
     if (auto const* const wait = std::get_if<recover::Wait>(&decision)) {
         note("wait", wait->reason);
-        if (!cluster.pass_time()) {
-            throw Violation("5: a wait until the deadline");
-        }
+        cluster.pass_time();
         return true;
     }
     tried = {};
