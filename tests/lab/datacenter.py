@@ -92,11 +92,15 @@ class Datacenter:
         self.rmqha("context use prod -q")
 
     def three_nodes(self, version, settings="", **options):
+        return self.nodes(3, version, settings, **options)
+
+    def nodes(self, count, version, settings="", **options):
         """A running cluster, and its context. Returns the servers."""
-        hosts = ["rabbit1", "rabbit2", "rabbit3"]
+        hosts = [f"rabbit{number + 1}" for number in range(count)]
         servers = self.start_cluster("prod", hosts, version, **options)
         self.use_context(hosts, f"user=ops password_file=~/ops.password {settings}")
-        self.wait_until_spare("rabbit3")
+        if count > 2:
+            self.wait_until_spare(hosts[-1])
         return servers
 
     def wait_until_spare(self, node):
