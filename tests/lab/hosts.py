@@ -73,9 +73,9 @@ for tool in rabbitmq-server $TOOLS; do
 done
 """
 
-# Debian's unit, with umask 027 and a sudo that warns at each call.
+# Debian's unit, with umask 027, a sudo that warns at each call, and no erl_call.
 HARDENED = """
-rm /etc/sudoers.d/quiet
+rm /etc/sudoers.d/quiet /usr/bin/erl_call
 echo 'Defaults umask=0027' >/etc/sudoers.d/umask
 """
 
