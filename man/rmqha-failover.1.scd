@@ -590,7 +590,7 @@ which nodes serve clients. Those nodes never count as lost, whatever their hosts
 
 All steps are recorded in the history. If a recovery was interrupted, or its *--deadline* (default 30m) has passed,
 run the same command again within an hour to continue. The deadline does not cut short a step that has begun. Only one
-procedure works on a node at a time; another exits with 69. It locks _/tmp/rmqha-NODE.lock_ on the node's host with _flock_. In
+procedure works on a node at a time; another exits with 69. It locks a directory in _/tmp_ on the node's host with _flock_. In
 containers and pods, only the same user's commands on the same host notice each other.
 
 *recover* does not start a member whose data directory it cannot find or read, since that may be empty.

@@ -1,5 +1,6 @@
 #include "runner/host_access.hpp"
 
+#include "base/digest.hpp"
 #include "base/last_line.hpp"
 #include "base/random.hpp"
 #include "base/shell.hpp"
@@ -158,7 +159,7 @@ std::unique_ptr<Stream> HostAccess::read(std::string const& node, std::string co
 std::unique_ptr<Stream> HostAccess::lock(std::string const& node, base::Stop const& stop) const
 {
     constexpr int k_taken = 75;
-    auto const path = fmt::format("/tmp/rmqha-{}.lock", node);
+    auto const path = fmt::format("/tmp/rmqha-{}-{:016x}.lock", node, base::digest(m_settings.runner.home));
     auto const script =
         fmt::format(R"(mkdir -pm 755 "$0" && exec flock -w 2 -E {} "$0" sh -c 'echo; exec cat')", k_taken);
     auto const deadline = std::chrono::steady_clock::now() + std::chrono::seconds(45);
