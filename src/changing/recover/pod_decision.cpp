@@ -2,6 +2,7 @@
 
 #include "orchestrator/obstacles.hpp"
 #include "recover/replica_decision.hpp"
+#include "recover/stall.hpp"
 
 #include <fmt/format.h>
 
@@ -49,8 +50,6 @@ std::optional<Wait> wait_for_pod(Facts const& facts, Node const& node)
                               (node.process != runner::ProcessState::stopped || node.crash_loop))) {
         return std::nullopt;
     }
-    constexpr auto k_pod_patience =
-        std::chrono::minutes(10); // Kubernetes takes six to detach the volume of a lost host
     auto const stage = orchestrator::progress_of(facts.orchestrator, node.name);
     return Wait{node.name, stage, Progress(stage, k_pod_patience)};
 }

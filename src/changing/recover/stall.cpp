@@ -98,6 +98,9 @@ Progress progress_of_boots(Facts const& facts)
         if (!node.serves) {
             add_counters(progress, node);
         }
+        if (facts.orchestrator.member(node.name) != nullptr && node.process == runner::ProcessState::stopped) {
+            progress.patience = k_pod_patience;
+        }
     }
     return progress;
 }

@@ -5,6 +5,9 @@
 // How a recovery measures its waits, and what it does about one that makes no progress. All pure.
 namespace rmqha::recover {
 
+/// For a pod that has not started: Kubernetes takes six minutes to detach the volume of a lost host.
+inline constexpr std::chrono::minutes k_pod_patience{10};
+
 /// What the node has logged, read and written.
 Progress progress_of(Node const& node);
 /// The same of all that do not serve: one may be waiting for another.
