@@ -930,7 +930,7 @@ again, or in the journal.
 
 Before its first step, *recover* takes an inventory: each durable queue and stream that is not exclusive, with its
 type, replicas, bindings and length. So do *rolling-restart*, *rolling-upgrade*, *forget* and *join* of
-*rmqha-cluster*(1). It needs *rabbitmqctl eval*, and no login to RabbitMQ. If no node runs, only the names of classic and
+*rmqha-cluster*(1). It needs a node's host, and no login to RabbitMQ. If no node runs, only the names of classic and
 quorum queues can be read from the disks; the rest is added when the first node serves. The inventory is kept until
 the command succeeds, for up to a day after the last step, so the same user's next run on this host continues it. It is
 given up if the nodes that were down have all served since, and a node has failed again.

@@ -1009,8 +1009,8 @@ programs that can do anything. These are the programs:
 - to change it, also _chmod_, _chown_, _cp_, _dd_, _install_, _mkdir_, _mv_, _pkill_, _rm_ and _sh_.
 
 To ask a node something, rmqha uses Erlang's _erl_call_ from the host's PATH. It takes milliseconds and 2 MiB, and reads the
-cookie from its file. Without it, if sudo does not allow _sh_, or with TLS between the nodes, rmqha uses _rabbitmqctl eval_, which takes a second for each question.
-Changes are always made with RabbitMQ's tools.
+cookie from its file. Without it, if sudo does not allow _sh_, or with TLS between the nodes, rmqha uses
+_rabbitmqctl eval_, which takes a second for each question. Changes are always made with RabbitMQ's tools.
 
 When root calls a tool of Debian's package, its arguments pass through a shell. So if a name contains a dollar sign, a
 backtick, a backslash or a character outside ASCII, rmqha runs the tool as the user rabbitmq, by _sh_ and _runuser_;
@@ -1070,7 +1070,8 @@ each container or, if the context has settings for reaching the hosts, of each u
 minutes.
 
 Each of RabbitMQ's tools takes about 80 MiB of a container's memory limit, and so does a probe that runs one. Where there
-is no room for that, the kernel might kill the node. A command that only reads then starts no tool, and says so if it has no _erl_call_. A rolling
+is no room for that, the kernel might kill the node. Questions through _erl_call_ are still asked. A command that only
+reads starts no tool, and says what it has left out. A rolling
 restart stops the node without a drain. Other commands ask; such tools then run one at a time, and none runs after one was
 killed. *--yes* does not agree for *failover recover* and the *cluster* commands that would run a tool beside every node.
 
