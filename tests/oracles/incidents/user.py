@@ -39,7 +39,8 @@ class User:
 
     def _run(self, arguments):
         command = f"failover recover {arguments} --deadline 15m"
-        planned = steps_in(self.site.rmqha(command, "--dry-run", exits=(0, 1)).out)
+        exits = (1, 3 if self.scene.losses else 0)  # 75 would be a wait until the deadline
+        planned = steps_in(self.site.rmqha(command, "--dry-run", exits=exits).out)
         process = self.site.rmqha.start(command, "--yes", *self.accepted)
         errors = ""
         if self.scene.kills_at and process.prints(f"rmqha: {self.scene.kills_at} "):
@@ -48,14 +49,14 @@ class User:
             process.wait()
             self.scene.kills_at, errors = None, process.err + "rmqha: killed rabbit@\n"
             process = self.site.rmqha.start(command, "--yes", *self.accepted)
-        result = process.finish(exits=(0, 1))  # 75 would be a wait until the deadline
+        result = process.finish(exits=exits)
         errors += result.err
         print(errors + result.out)
         self.output += result.out
         self.named.update(re.findall(r'will be lost from \w+ "(.*)" in vhost "/": \w+ messages(?: so far)?\n', errors),
                           re.findall(r'"(.*)" in vhost "/"\n +is deleted', result.out))
         taken = re.findall(r"^rmqha: ([a-z-]+) rabbit@", errors, re.MULTILINE)
-        self.runs.append(f"{arguments}: {' '.join(taken + ['remedy'] * result.code)}"
+        self.runs.append(f"{arguments}: {' '.join(taken + ['remedy'] * (result.code == 1))}"
                          + f" (planned: {' '.join(planned)})" * (planned != taken))
         return result
 
