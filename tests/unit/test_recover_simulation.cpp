@@ -103,8 +103,9 @@ Cluster drawn_cluster(std::mt19937& random)
 {
     static auto const machines = sensible_machines();
     auto const draw = [&](std::size_t count) { return static_cast<std::uint8_t>(random() % count); };
-    enum Incident : std::uint8_t { partition, snapshots, firewall, damaged_queue };
-    auto const incident = draw(10);
+    enum class Incident : std::uint8_t { partition, snapshots, firewall, damaged_queue };
+    using enum Incident;
+    auto const incident = static_cast<Incident>(draw(10));
     auto const size = 2U + draw(4);
     auto const victim = draw(size);
     auto const most_faults = 1U + draw(size);

@@ -1,6 +1,7 @@
 #include "recover/rescue.hpp"
 
 #include "recover/backup.hpp"
+#include "recover/declarations.hpp"
 #include "recover/look.hpp"
 #include "recover/lookout.hpp"
 #include "recover/rescue_steps.hpp"

@@ -1,5 +1,6 @@
 #include "site/fence.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/json.hpp"
 #include "base/process.hpp"
 #include "base/units.hpp"
@@ -10,7 +11,6 @@
 #include "output/console.hpp"
 #include "safety/observation.hpp"
 #include "site/site.hpp"
-#include "base/broker_tool.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -2,8 +2,9 @@
 
 #include "base/units.hpp"
 #include "site/cautions.hpp"
-#include "site/plan.hpp"
 #include "site/fence.hpp"
+#include "site/pair.hpp"
+#include "site/plan.hpp"
 
 #include <fmt/format.h>
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-// A disaster undoes what changed at the lost site after the standby's last update. Only that site has those changes, and
-// its fence erases the permissions among them. Both functions throw Error.
+// A disaster undoes what changed at the lost site after the standby's last update. Only that site has those changes,
+// and its fence erases the permissions among them. Both functions throw Error.
 namespace rmqha::site {
 
 /// Stores the permissions of the lost site there, before it is fenced. What an earlier call has stored stays.

@@ -18,7 +18,11 @@ constexpr std::array<std::string_view, 5> k_phases{"steady", "switching", "openi
 
 void to_json(nlohmann::json& json, Permission const& one)
 {
-    json = {{"vhost", one.vhost}, {"user", one.user}, {"configure", one.configure}, {"write", one.write}, {"read", one.read}};
+    json = {{"vhost", one.vhost},
+            {"user", one.user},
+            {"configure", one.configure},
+            {"write", one.write},
+            {"read", one.read}};
 }
 
 void from_json(nlohmann::json const& json, Permission& one)
