@@ -545,7 +545,8 @@ possible steps:
 
 *renew*
 	The member of a quorum queue does not start, for example because a file is corrupt. If the queue works without it, the member is
-	deleted and added again. No message is lost.
+	deleted and added again. No message is lost. If the others are no majority, the queue first goes on from its leader, or from
+	the only member that runs; rmqha asks, because the damaged member may have had later messages.
 
 *grow*
 	Quorum queues and streams get a member on this node if they have fewer than they were declared with, or an even

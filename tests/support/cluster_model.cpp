@@ -285,6 +285,8 @@ bool evaluate(Cluster& cluster, unsigned node, Words const& argv)
     } else if (calls("force_shrink")) {
         require_named(cluster, k_quorum);
         cluster.replicas = nodes_in(argv.back());
+    } else if (calls("force_delete_server")) {
+        cluster.hosts[number_of(argv.back())].files.has_replica = false;
     } else if (calls("shrink_all")) {
         shrink(cluster, number_of(argv.back()));
     } else if (calls("delete_member")) {

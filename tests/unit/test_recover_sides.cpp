@@ -466,6 +466,22 @@ TEST_CASE("a step that did not help gives way to a stronger one, and that to its
     CHECK(std::get<recover::Stuck>(recover::next_step(facts, {}, tried)).reason.ends_with("did not help: no majority"));
 }
 
+TEST_CASE("a queue whose damaged replica costs it the majority goes on from the other, if the user agrees", "[recover]")
+{
+    auto facts = test::well_cluster();
+    facts.settled = true;
+    facts.census->groups = {test::group_on(recover::ReplicaGroup::Kind::quorum, {k_a, k_c}, "q")};
+    facts.census->groups.front().members.back().state = recover::Replica::State::stopped;
+    recover::Tried tried;
+    tried.add(std::get<recover::Step>(recover::next_step(facts, {}, tried)), {}, {.said = "shutdown"});
+
+    auto const step = std::get<recover::Step>(recover::next_step(facts, {}, tried));
+    CHECK(step.code == "renew");
+    CHECK(step.commands.front().node == k_a);
+    CHECK_THAT(step.loss, Contains("only the damaged replicas have"));
+    CHECK(step.lost_queues.size() == 1);
+}
+
 TEST_CASE("an empty node is not started while the cluster lacks another member for a majority", "[recover]")
 {
     auto facts = one_wiped_and_one_away();

@@ -4,11 +4,13 @@
 #include "base/pattern.hpp"
 #include "base/shell.hpp"
 #include "erlang/eval.hpp"
+#include "recover/losses.hpp"
 #include "recover/sides.hpp"
 #include "recover/stall.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cctype>
@@ -112,6 +114,58 @@ Step renew_step(Groups const& queues, std::string const& node)
     return step;
 }
 
+/// The member that a quorum queue can go on from, if those that do not start keep it from having a majority: the
+/// leader, or the only one that runs. Else null.
+Replica const* last_working_member(ReplicaGroup const& group, Census const& census, Tried const& tried)
+{
+    Replica const* best = nullptr;
+    std::size_t running = 0;
+    for (auto const& member : group.members) {
+        if (member.state > ReplicaState::stopped) {
+            best = ++running == 1 || member.state == ReplicaState::leader ? &member : best;
+        } else if (auto const step = restore_step(census, member.node);
+                   member.state == ReplicaState::unknown || !step || !tried.expectations.was_in_vain(*step)) {
+            return nullptr;
+        }
+    }
+    bool const is_newest = running == 1 || group.has_leader();
+    return group.kind == GroupKind::quorum && is_newest && 2 * running <= group.members.size() ? best : nullptr;
+}
+
+/// Without a majority, the damaged replica cannot be removed by a vote, and may have messages that the others lack.
+std::optional<Step> forced_renew_step(Census const& census, std::string const& node, Tried const& tried)
+{
+    auto const queues = groups_where(census, [&](ReplicaGroup const& group) {
+        auto const* const member = group.on(node);
+        return member != nullptr && member->state == ReplicaState::stopped &&
+               last_working_member(group, census, tried) != nullptr;
+    });
+    if (queues.empty()) {
+        return std::nullopt;
+    }
+    auto step = grow_step(queues, node);
+    step.code = "renew";
+    step.reason = fmt::format("cannot start its replica of {}, and the others are no majority", labels_of(queues));
+    step.loss = "any messages that only the damaged replicas have, of " + labels_of(queues);
+    step.expects = {};
+    for (auto const* const queue : queues) {
+        auto const& best = last_working_member(*queue, census, tried)->node;
+        auto survivors = nlohmann::json::array({best});
+        for (auto const& member : queue->members) {
+            if (member.node != best && member.state != ReplicaState::stopped) {
+                survivors.push_back(member.node);
+            }
+        }
+        auto const batch = nlohmann::json::array({nlohmann::json::array({queue->vhost, queue->name, survivors})});
+        step.commands.insert(
+            step.commands.begin(),
+            {{best, erlang::eval_command(erlang::k_force_quorum_queues, {batch.dump()})},
+             {best, erlang::eval_command(erlang::k_delete_stray_server, {queue->vhost, queue->name, node})}});
+        step.lost_queues.push_back(lost_queue(*queue, node, Loss::messages));
+    }
+    return step;
+}
+
 std::string leaderless_remedy(Groups const& groups)
 {
     auto const lone = std::ranges::find_if(
@@ -189,8 +243,13 @@ std::vector<Step> steps_for_groups(Facts const& facts, std::vector<std::string> 
     std::vector<Step> steps;
     for (auto const& node : nodes_in_service(facts)) {
         if (auto step = restore_step(*facts.census, node)) {
-            auto const damaged = tried.expectations.was_in_vain(*step) ? sound_without(*facts.census, node) : Groups{};
-            steps.push_back(damaged.empty() ? *std::move(step) : renew_step(damaged, node));
+            if (!tried.expectations.was_in_vain(*step)) {
+                steps.push_back(*std::move(step));
+            } else if (auto const damaged = sound_without(*facts.census, node); !damaged.empty()) {
+                steps.push_back(renew_step(damaged, node));
+            } else {
+                steps.push_back(forced_renew_step(*facts.census, node, tried).value_or(*step));
+            }
         }
     }
     for (auto const& node : growing) {
