@@ -2,6 +2,7 @@
 #include "cmd/bench/html.hpp"
 #include "cmd/cli/options.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "bench/result_json.hpp"
 
@@ -38,7 +39,7 @@ ExitCode report(Context& context, ReportOptions const& options)
     auto& console = context.console;
     if (options.output.empty() && console.answers_to_terminal()) {
         throw Error(ExitCode::usage, "cannot show an HTML page on a terminal",
-                    "Write it to a file: rmqha bench report --output report.html FILE");
+                    "Write it to a file: " + base::command("rmqha bench report --output report.html FILE"));
     }
     auto const page = bench_html(candidates_in(options.files));
     if (options.output.empty()) {

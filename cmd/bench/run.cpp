@@ -48,7 +48,7 @@ Demands demands_of(RunOptions const& options)
         auto const text = base::read_file(*options.baseline, ExitCode::data);
         if (!text) {
             throw Error(ExitCode::data, fmt::format("--baseline: no such file \"{}\"", *options.baseline),
-                        "Create one with: rmqha bench run --format json > FILE");
+                        "Create one with: " + base::command("rmqha bench run --format json > FILE"));
         }
         demands.baseline = bench::read_result(*text, *options.baseline);
     }

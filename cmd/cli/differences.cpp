@@ -170,7 +170,7 @@ std::string differences_page(std::vector<Difference> const& differences, std::ve
             page += std::exchange(last_accept, accept);
             page += std::exchange(last_title, title) == title ? "" : title;
         }
-        page += indented_lines(first.text + (first.remedy.empty() ? "" : ". " + first.remedy), layout.width);
+        page += indented_lines(first.text + (first.remedy.empty() ? "" : ". " + first.remedy.text()), layout.width);
     }
     page += last_accept;
     if (groups.size() > k_most_paragraphs) {

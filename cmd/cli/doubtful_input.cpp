@@ -2,6 +2,7 @@
 
 #include "cmd/cli/tree.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/shell.hpp"
 #include "base/spelling.hpp"
@@ -51,8 +52,9 @@ void refuse_repetition(CLI::Option const& option)
         base::ExitCode::usage, name + " was given more than once, and takes one value",
         option.get_type_name() == "PATTERN"
             ? fmt::format("To match either, join them: {} {}", name, base::shell_word(CLI::detail::join(values, "|")))
-        : name == "--exchange" ? "Give it once. `rmqha consume --exchanges A,B` watches several."
-                               : "Give it once.");
+        : name == "--exchange"
+            ? base::advice("Give it once. `{}` watches several.", base::command("rmqha consume --exchanges A,B"))
+            : "Give it once.");
 }
 
 /// The variables of all commands, and whether the chosen one reads each.

@@ -2,6 +2,7 @@
 
 #include "cmd/cli/options.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/wait.hpp"
 #include "health/findings.hpp"
@@ -49,8 +50,8 @@ audit::Environment read_environment(Context& context, std::string const& path, b
     auto const text = base::read_file(path, ExitCode::data);
     if (!text) {
         throw base::Error(ExitCode::data, fmt::format("--environment: no such file \"{}\"", path),
-                          fmt::format("Create it on a node with: rabbitmqctl environment --formatter json > {}",
-                                      health::shell_word(path)));
+                          "Create it on a node with: " +
+                              base::command("rabbitmqctl environment --formatter json > {}", path));
     }
     return audit::parse_environment(*text, path);
 }

@@ -345,21 +345,24 @@ std::vector<std::string> commands_about(std::string const& word)
     return commands;
 }
 
-std::string hint_for_option(CLI::App& command, std::string const& name)
+base::Advice hint_for_option(CLI::App& command, std::string const& name)
 {
     auto const path = path_of(command);
     auto const* const habit = option_habit(command, name);
     bool const is_key = name.starts_with("--") && name != "--name" && habit == nullptr;
     if (is_key && path == "setup.list") {
-        return R"(Use: rmqha setup list KIND [NAME] [KEY=VALUE...]; "rmqha setup list --help" has examples.)";
+        return base::advice("Use: {}; \"{}\" has examples.",
+                            base::command("rmqha setup list KIND [NAME] [KEY=VALUE...]"),
+                            base::command("rmqha setup list --help"));
     }
     if (is_key && is_one_of(path, "setup.set|setup.delete")) {
         auto const& kind = command.get_option("kind")->results();
-        return fmt::format(R"(Write KEY=VALUE, without dashes. "rmqha setup set {} --help" lists the keys.)",
-                           kind.empty() ? "KIND" : kind.front());
+        return base::advice("Write KEY=VALUE, without dashes. \"{}\" lists the keys.",
+                            base::command("rmqha setup set {} --help", kind.empty() ? "KIND" : kind.front()));
     }
     if (path == "policy.set" && is_key && (name == "--pattern" || policy::find_key(name.substr(2)) != nullptr)) {
-        return fmt::format("Use: rmqha policy set NAME PATTERN {}=VALUE", name == "--pattern" ? "KEY" : name.substr(2));
+        return "Use: " +
+               base::command("rmqha policy set NAME PATTERN {}=VALUE", name == "--pattern" ? "KEY" : name.substr(2));
     }
     if (path == "monitor.check" && is_one_of(name, "--warning|--critical|-w|-c")) {
         return "Use --queue-backlog-max WARNING,CRITICAL; for one queue, add --queue QUEUE.";
@@ -371,7 +374,7 @@ std::string hint_for_option(CLI::App& command, std::string const& name)
         return "For a vhost, use --vhost. For a password, use --password-file.";
     }
     if (is_one_of(name, "-w|--watch")) {
-        return "For a live view, run: rmqha monitor watch";
+        return "For a live view, run: " + base::command("rmqha monitor watch");
     }
     if (name == "--durable") {
         return "Leave it out: queues are durable, and messages persistent, unless you give --transient.";

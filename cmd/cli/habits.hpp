@@ -1,5 +1,7 @@
 #pragma once
 
+#include "base/advice.hpp"
+
 #include <span>
 #include <string>
 #include <vector>
@@ -22,6 +24,6 @@ std::string command_for_habit(std::span<std::string const> words);
 std::vector<std::string> commands_about(std::string const& word);
 
 /// What to type in place of an option that the command does not have, as a sentence; empty if nothing is known.
-std::string hint_for_option(CLI::App& command, std::string const& name);
+base::Advice hint_for_option(CLI::App& command, std::string const& name);
 
 } // namespace rmqha::cmd

@@ -36,7 +36,7 @@ void add_list_options(Command command, ListStyle& style, std::vector<std::string
     add_list_formats(command, style);
 }
 
-void answer_list(Context& context, output::List list, ListStyle const& style, std::string const& if_empty)
+void answer_list(Context& context, output::List list, ListStyle const& style, base::Advice const& if_empty)
 {
     auto& console = context.console;
     list.choose(style.columns);

@@ -2,6 +2,7 @@
 
 #include "cmd/cli/options.hpp"
 
+#include "base/advice.hpp"
 #include "output/list.hpp"
 
 #include <string>
@@ -21,6 +22,6 @@ void add_list_formats(Command command, ListStyle& style);
 void add_list_options(Command command, ListStyle& style, std::vector<std::string> const& names);
 
 /// Answers with a table, CSV or bare values. In place of an empty table it notes `if_empty`.
-void answer_list(Context& context, output::List list, ListStyle const& style, std::string const& if_empty);
+void answer_list(Context& context, output::List list, ListStyle const& style, base::Advice const& if_empty);
 
 } // namespace rmqha::cmd

@@ -36,8 +36,8 @@ void warn_of_obstacles(session::Session& session, orchestrator::Facts const& fac
 {
     if (auto const obstacles = orchestrator::obstacles_in(facts); !obstacles.empty()) {
         auto const& first = obstacles.front();
-        session.console.warn(fmt::format("{}: {}. Remedy: {}", first.node, first.reason,
-                                         base::as_typed(short_remedy(first), health::reach_of(session))));
+        session.console.warn(base::advice("{}: {}. Remedy: {}", first.node, first.reason,
+                                          short_remedy(first).reaching(health::reach_of(session))));
     }
 }
 

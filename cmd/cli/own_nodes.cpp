@@ -5,6 +5,7 @@
 #include "cmd/cli/orchestrator.hpp"
 #include "cmd/cli/runner.hpp"
 
+#include "base/advice.hpp"
 #include "config/configuration.hpp"
 #include "orchestrator/obstacles.hpp"
 #include "runner/make.hpp"
@@ -27,7 +28,7 @@ constexpr auto k_statistics_refresh = 6s;
 /// How the user reaches the nodes, for messages.
 struct HostWay {
     std::string noun; ///< "pod"
-    std::string hint;
+    base::Advice hint;
     bool follows_current_context = false; ///< of docker or kubectl, which anything may have changed
 };
 

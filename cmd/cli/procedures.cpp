@@ -3,6 +3,7 @@
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/typed_hints.hpp"
 
+#include "base/advice.hpp"
 #include "incident/recent_causes.hpp"
 #include "maintenance/step_costs.hpp"
 #include "output/wait_reporter.hpp"
@@ -92,7 +93,7 @@ void run_procedure(Context& context, ProcedureOptions const& options,
 void add_context_option(Context& context, std::optional<procedure::Stuck>& stuck)
 {
     if (stuck) {
-        stuck->remedy = with_context_option(context, stuck->remedy);
+        stuck->remedy = stuck->remedy.reaching(context.console.reach());
     }
 }
 
@@ -104,7 +105,7 @@ Option add_resume(Command command, bool& resume)
 base::Error nothing_to_resume()
 {
     return {base::ExitCode::no, "--resume: no interrupted run found",
-            "See `rmqha failover history`. To start a new run, leave out --resume."};
+            base::advice("See `{}`. To start a new run, leave out --resume.", base::command("rmqha failover history"))};
 }
 
 } // namespace rmqha::cmd

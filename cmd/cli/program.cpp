@@ -140,13 +140,12 @@ base::Error with_way_to_nodes(base::Error const& error, Context& context)
         return error;
     }
     return {error.code(), error.what(),
-            "No node was given, so rmqha tried this host. Name a node of your cluster with --node, or save it: rmqha "
-            "context set NAME node=HOST"};
+            "No node was given, so rmqha tried this host. Name a node of your cluster with --node, or save it: " +
+                base::command("rmqha context set NAME node=HOST")};
 }
 
 /// Reports the error, on stderr unless the command has a way of its own. Returns the exit status.
-ExitStatus explain(output::Console& console, base::Error const& error, Failed const& own_way,
-                   Context* context = nullptr)
+ExitStatus explain(output::Console& console, base::Error const& error, Failed const& own_way)
 {
     if (own_way) {
         return own_way(console, error);
@@ -155,7 +154,7 @@ ExitStatus explain(output::Console& console, base::Error const& error, Failed co
         error.code() == ExitCode::terminated) {
         console.clear_progress(); // who stopped it knows
     } else {
-        console.error(error.what(), context != nullptr ? with_context_option(*context, error.hint()) : error.hint());
+        console.error(error.what(), error.hint());
     }
     return error.code();
 }
@@ -188,6 +187,7 @@ ExitStatus run_action(Context& context, Behaviour const& command)
 ExitStatus act(output::Console& console, Context& context, Behaviour const& command)
 {
     ExitStatus status = ExitCode::ok;
+    console.set_reach(typed_reach(context));
     if (auto const saving = context.configuration().context_for_placeholder(); !saving.empty()) {
         console.set_footnote(base::k_context_placeholder,
                              "NAME stands for a context with your connection options. To save one:\n  " + saving);
@@ -202,7 +202,7 @@ ExitStatus act(output::Console& console, Context& context, Behaviour const& comm
         }
     } catch (...) {
         // What was answered so far stays an answer.
-        status = explain(console, with_way_to_nodes(failure(), context), command.failed, &context);
+        status = explain(console, with_way_to_nodes(failure(), context), command.failed);
     }
     try {
         console.flush();

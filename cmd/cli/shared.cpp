@@ -4,6 +4,7 @@
 #include "cmd/cli/program.hpp"
 #include "cmd/cli/tree.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/secrets.hpp"
 #include "base/stop.hpp"
@@ -296,7 +297,8 @@ void check_format(CLI::App& root, Behaviour const& command, SharedOptions const&
 {
     if (options.format == SharedOptions::Format::csv && options.typed.contains("--format") && !command.is_list) {
         throw Error(ExitCode::usage, fmt::format("--format csv: {} prints no list", command_name(root)),
-                    "Use --format json. CSV is for the list commands, such as `rmqha queue list`.");
+                    base::advice("Use --format json. CSV is for the list commands, such as `{}`.",
+                                 base::command("rmqha queue list")));
     }
 }
 

@@ -3,6 +3,7 @@
 #include "cmd/cli/tree.hpp"
 #include "cmd/cli/unused_input.hpp"
 
+#include "base/advice.hpp"
 #include "config/configuration.hpp"
 
 #include <CLI/CLI.hpp>
@@ -85,7 +86,9 @@ public:
             report("--context", "this command is not about the cluster of one context");
         }
         if (!has(m_needs, Need::nodes)) {
-            report(k_wait_for_broker, "this command cannot wait; run `rmqha connect --wait-for-broker` first");
+            report(k_wait_for_broker, base::advice("this command cannot wait; run `{}` first",
+                                                   base::command("rmqha connect --wait-for-broker"))
+                                          .text());
         }
         if (!has(m_needs, Need::json) && values_of("--format") != std::vector<std::string>{"table"}) {
             report("--format", "this command has only one kind of output");

@@ -158,9 +158,9 @@ Error unknown_word(CLI::App& root, std::string const& word)
     }
     if (command.get_name() == "publish") {
         auto const* const body = command.get_option("body");
-        auto const queue = body->count() > 0 ? base::shell_word(body->results().front()) : "QUEUE";
+        auto const queue = body->count() > 0 ? body->results().front() : "QUEUE";
         return {ExitCode::usage, fmt::format("unexpected argument \"{}\"", word),
-                fmt::format("Name the queue with -r: rmqha publish -r {} {}", queue, base::shell_word(word))};
+                "Name the queue with -r: " + base::command("rmqha publish -r {} {}", queue, word)};
     }
     bool const is_load = command.get_parent() != nullptr && command.get_parent()->get_name() == "bench" &&
                          command.get_option_no_throw("--consumers") != nullptr;

@@ -3,6 +3,7 @@
 #include "cmd/client/commands.hpp"
 #include "cmd/page/losses.hpp"
 
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/phrases.hpp"
@@ -157,9 +158,9 @@ ExitStatus close_clients(Context& context, CloseOptions const& options)
 {
     auto choice = choice_of(context, options.choice);
     if (choice.empty()) {
-        throw base::Error(
-            base::ExitCode::usage, "client close: no connection given",
-            "Name a connection as `rmqha client list` shows it, or use --of-user, --queue or --idle-for.");
+        throw base::Error(base::ExitCode::usage, "client close: no connection given",
+                          base::advice("Name a connection as `{}` shows it, or use --of-user, --queue or --idle-for.",
+                                       base::command("rmqha client list")));
     }
     session::Management api(context, k_close_time);
     auto const user = api.get(management::path::k_whoami, management::read_whoami, "user");
@@ -167,7 +168,8 @@ ExitStatus close_clients(Context& context, CloseOptions const& options)
     auto clients = clients_to_close(context, api, choice);
     auto const done = check_rights(context, user, choice, clients);
     if (clients.empty() && !choice.idle_for && !choice.if_exists) {
-        throw base::Error(base::ExitCode::no, "no connection matches", "See `rmqha client list`.");
+        throw base::Error(base::ExitCode::no, "no connection matches",
+                          base::advice("See `{}`.", base::command("rmqha client list")));
     }
     if (clients.empty()) {
         answer_closed(context, {}, {}, {});
@@ -200,7 +202,8 @@ ExitStatus close_clients(Context& context, CloseOptions const& options)
         if (!open.empty()) {
             throw base::Error(base::ExitCode::timeout,
                               fmt::format("the broker still lists {}", flow::connection_text(open.front())),
-                              "The broker has accepted the request. Check again with `rmqha client list`.");
+                              base::advice("The broker has accepted the request. Check again with `{}`.",
+                                           base::command("rmqha client list")));
         }
         return done;
     };

@@ -4,6 +4,7 @@
 #include "cmd/client/commands.hpp"
 #include "cmd/client/consumers.hpp"
 
+#include "base/advice.hpp"
 #include "base/connection_options.hpp"
 #include "config/configuration.hpp"
 #include "output/json.hpp"
@@ -86,7 +87,7 @@ base::ExitCode list_clients(Context& context, ClientListOptions const& options)
     if (clients.empty() && choice.queue && !topology::get_queue(api, choice.queue->first, choice.queue->second)) {
         throw base::Error(base::ExitCode::no,
                           fmt::format(R"(no queue "{}" in vhost "{}")", choice.queue->second, choice.queue->first),
-                          "See `rmqha queue list`.");
+                          base::advice("See `{}`.", base::command("rmqha queue list")));
     }
     sort_clients(clients, options);
     if (choice.vhosts.empty() && std::ranges::any_of(clients, [&](auto const& one) {

@@ -172,9 +172,9 @@ void ClusterFile::save_context()
         }
         OwnText const own(m_outer);
         base::rewrite_file(own.path, config::with_context(own.text, own.path.string(), file.name, changes));
-        m_outer.console.note(
-            is_new ? fmt::format("context \"{0}\" added; select it with: rmqha context use {0}", file.name)
-                   : fmt::format("context \"{}\" now has the nodes of {}", file.name, file.path));
+        m_outer.console.note(is_new ? base::advice("context \"{}\" added; select it with: {}", file.name,
+                                                   base::command("rmqha context use {}", file.name))
+                                    : fmt::format("context \"{}\" now has the nodes of {}", file.name, file.path));
     } catch (Error const& error) {
         m_outer.console.warn_incomplete(fmt::format("context \"{}\" was not written: {}", file.name, error.what()));
     }
@@ -184,9 +184,9 @@ void require_hosts(Context& context)
 {
     auto const kind = context.configuration().text("runner.kind");
     if (kind == "docker" || kind == "kubectl") {
-        throw Error(
-            ExitCode::usage, fmt::format("nodes reached with {} get their settings from elsewhere", kind),
-            "Configure them in the image or manifest. rmqha cluster join, forget and rolling-restart work there.");
+        throw Error(ExitCode::usage, fmt::format("nodes reached with {} get their settings from elsewhere", kind),
+                    base::advice("Configure them in the image or manifest. {}, forget and rolling-restart work there.",
+                                 base::command("rmqha cluster join")));
     }
 }
 

@@ -65,14 +65,15 @@ safety::StopFacts require_stoppable(Context& context, BrokerAccess& access, std:
     }
     auto const& worst = answer.objections.front(); // a verdict that is not yes has one
     auto const refused = answer.verdict == safety::Verdict::no;
-    throw Error(refused ? ExitCode::no : ExitCode::partial,
-                fmt::format("{} {}: {}: {}", node,
-                            refused ? "must not go into maintenance now" : "may not be safe to put into maintenance",
-                            worst.object, worst.reason),
-                fmt::format("All reasons: rmqha failover can-stop {}. To do it anyway: --force", node));
+    throw Error(
+        refused ? ExitCode::no : ExitCode::partial,
+        fmt::format("{} {}: {}: {}", node,
+                    refused ? "must not go into maintenance now" : "may not be safe to put into maintenance",
+                    worst.object, worst.reason),
+        base::advice("All reasons: {}. To do it anyway: --force", base::command("rmqha failover can-stop {}", node)));
 }
 
-std::string drained_text(std::string const& node, Load const& load)
+base::Advice drained_text(std::string const& node, Load const& load)
 {
     auto const* const left = load.stream_connections > 0 ? "only stream clients are left"
                                                          : "no client and no leader of a quorum queue is left";
@@ -90,7 +91,8 @@ std::string drained_text(std::string const& node, Load const& load)
         text +=
             fmt::format("  queues without a replica, which stop when it stops: {}\n", base::format_count(load.single));
     }
-    return text + fmt::format("It accepts clients again after a restart, or after: rmqha cluster revive {}\n", node);
+    return text + base::advice("It accepts clients again after a restart, or after: {}\n",
+                               base::command("rmqha cluster revive {}", node));
 }
 
 void warn_of_container(Context& context, BrokerAccess& access, std::string const& node, base::TimePoint deadline)
@@ -112,9 +114,9 @@ void warn_of_stop(Context& context, BrokerAccess& access, safety::Gate& gate, st
     safety::StopQuestion const stop{.nodes = {node}};
     auto const losses = safety::losses_among(safety::harms_of(gate.complete(access.brokers().ask(), {stop}), stop));
     if (!losses.empty()) {
-        context.console.warn(with_context_option(
-            context, fmt::format("stopping {0} now would lose {1}; for details: rmqha failover can-stop {0}", node,
-                                 safety::losses_text(losses))));
+        context.console.warn(base::advice("stopping {} now would lose {}; for details: {}", node,
+                                          safety::losses_text(losses),
+                                          base::command("rmqha failover can-stop {}", node)));
     }
 }
 
@@ -159,8 +161,7 @@ ExitCode drain_and_report(Context& context, BrokerAccess& access, safety::Gate& 
     console.clear_progress();
     warn_of_stop(context, access, gate, node);
     answer(context,
-           bystander_losses_page(gate.losses(), console.layout()) +
-               with_context_option(context, drained_text(node, load)),
+           bystander_losses_page(gate.losses(), console.layout()) + typed_page(context, drained_text(node, load)),
            output::document({{"node", node},
                              {"drained", load.gone()},
                              {"dry_run", false},
@@ -232,9 +233,9 @@ ExitCode revive_node(Context& context, DrainOptions const& options)
         answer_json(context, output::document(
                                  {{"node", node}, {"revived", true}, {"dry_run", false}, {"changed", !was_running}}));
     }
-    context.console.note(with_context_option(
-        context, node + (was_running ? " was already accepting clients"
-                                     : " accepts clients again; to give it leaders again: rmqha queue rebalance")));
+    context.console.note(node + (was_running ? " was already accepting clients"
+                                             : " accepts clients again; to give it leaders again: " +
+                                                   base::command("rmqha queue rebalance")));
     return ExitCode::ok;
 }
 

@@ -1,6 +1,7 @@
 #include "cmd/cli/differences.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/typed_hints.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/page/steps.hpp"
 
@@ -33,7 +34,7 @@ struct FlagsReport {
     bool named = false;
 };
 
-std::string flags_page(FlagsReport const& report)
+base::Advice flags_page(FlagsReport const& report)
 {
     auto const& outcome = report.outcome;
     std::string text;
@@ -105,7 +106,7 @@ base::ExitCode enable_feature_flags(Context& context, EnableFlagsOptions const& 
         std::ranges::copy(command_lines(taken.step.commands, *runner), std::back_inserter(report.commands));
     }
     add_context_option(context, report.outcome.stuck);
-    answer(context, output::escaped_lines(flags_page(report)),
+    answer(context, typed_page(context, flags_page(report)),
            with_changed(context, flags_json(report), !report.outcome.enabled.empty()));
     return report.outcome.done() ? base::ExitCode::ok : base::ExitCode::no;
 }

@@ -4,6 +4,7 @@
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
 
+#include "base/advice.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
 #include "maintenance/step_costs.hpp"
@@ -131,7 +132,9 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
                   leave);
     if (!options.emit.empty() && outcome.done()) {
         auto script = script_of(outcome, *runner, fmt::format("{} leaves its cluster", leaver));
-        script.end = "Then run rmqha cluster forget again: it checks that no queue still lists the node as a member.";
+        script.end = base::advice("Then run {} again: it checks that no queue still lists the node as a member.",
+                                  base::command("rmqha cluster forget"))
+                         .text();
         answer(context, script);
         return ExitCode::ok;
     }

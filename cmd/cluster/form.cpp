@@ -191,7 +191,8 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
         }
         if (!formed.not_restarted.empty() ||
             std::ranges::any_of(outcome.taken, [](auto const& taken) { return taken.step.code == "settings"; })) {
-            context.console.note("settings of members take effect at their next start: rmqha cluster rolling-restart");
+            context.console.note("settings of members take effect at their next start: " +
+                                 base::command("rmqha cluster rolling-restart"));
         }
         if (outcome.done()) {
             file.save_context();

@@ -109,12 +109,12 @@ ExitCode init_systemd(Context& context, InitOptions const& options)
 
 ExitCode init_haproxy(Context& context, InitOptions const& options)
 {
-    return write_deployment(
-        context, options.deployment,
-        {.name = options.name,
-         .files = {deploy::haproxy_file(haproxy_example(), hosts_wanted(options))},
-         .notes = {},
-         .next = {"haproxy -c -f haproxy.cfg", "rmqha monitor serve --agent-listen 127.0.0.1:15694"}});
+    return write_deployment(context, options.deployment,
+                            {.name = options.name,
+                             .files = {deploy::haproxy_file(haproxy_example(), hosts_wanted(options))},
+                             .notes = {},
+                             .next = {"haproxy -c -f haproxy.cfg",
+                                      base::command("rmqha monitor serve --agent-listen 127.0.0.1:15694").text()}});
 }
 
 ExitCode init_firewall(Context& context, InitOptions const& options)

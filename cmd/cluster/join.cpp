@@ -5,6 +5,7 @@
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
 
+#include "base/advice.hpp"
 #include "health/snapshots.hpp"
 #include "queues/repairer.hpp"
 #include "recover/queue_check.hpp"
@@ -50,7 +51,7 @@ queues::View queues_of(Context& context, std::string const& peer)
         }
         return view;
     } catch (Error const& error) {
-        throw Error(error.code(), error.what(), fmt::format("{}\n{}", error.hint(), k_without));
+        throw Error(error.code(), error.what(), base::advice("{}\n{}", error.hint(), k_without));
     }
 }
 
@@ -146,7 +147,8 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
                   join);
     if (!options.emit.empty() && outcome.done()) {
         auto script = script_of(outcome, *runner, fmt::format("{} joins the cluster of {}", joiner, peer));
-        script.end = "Then run rmqha cluster join again: it checks the result.";
+        script.end =
+            base::advice("Then run {} again: it checks the result.", base::command("rmqha cluster join")).text();
         answer(context, script);
         return ExitCode::ok;
     }

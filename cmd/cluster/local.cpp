@@ -7,6 +7,7 @@
 #include "cmd/cluster/members_view.hpp"
 #include "cmd/cluster/name.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "config/configuration.hpp"
 #include "local/manifest.hpp"
@@ -69,11 +70,11 @@ ExitCode up(Context& context, LocalOptions const& options)
     auto const start = context.clock.now();
     local::check_cluster_name(wanted.name);
     if (auto const running = already_up(context, wanted)) {
-        context.console.answer(started_view(*running, std::nullopt, context.format()));
+        context.console.answer(started_view(*running, std::nullopt, context.format()).text());
         return ExitCode::ok;
     }
     auto const cluster = in_world(context, [&](auto const& world) { return local::bring_up(wanted, world); });
-    context.console.answer(started_view(cluster, context.clock.now() - start, context.format()));
+    context.console.answer(started_view(cluster, context.clock.now() - start, context.format()).text());
     return ExitCode::ok;
 }
 
@@ -161,9 +162,8 @@ ExitCode list(Context& context, ListStyle const& style)
                 clusters.push_back(
                     in_world(context, [&](auto const& world) { return local::status_of(*cluster, world); }));
             } else {
-                context.console.warn(fmt::format("cluster \"{}\" was never started; remove what is left of it: "
-                                                 "rmqha cluster down --name {}",
-                                                 name, name));
+                context.console.warn(base::advice("cluster \"{}\" was never started; remove what is left of it: {}",
+                                                  name, base::command("rmqha cluster down --name {}", name)));
             }
         } catch (Error const& error) { // the others are told all the same
             context.console.warn_incomplete(error.what());

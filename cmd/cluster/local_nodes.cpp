@@ -1,6 +1,7 @@
 #include "cmd/cluster/local.hpp"
 #include "cmd/cluster/name.hpp"
 
+#include "base/advice.hpp"
 #include "base/process.hpp"
 #include "local/manifest.hpp"
 #include "local/processes.hpp"
@@ -161,7 +162,7 @@ ExitCode ctl(Context& context, LocalOptions const& options)
     }
     if (words.empty()) {
         throw Error(ExitCode::usage, "no tool named",
-                    "Write it after \"--\": rmqha cluster ctl 2 -- rabbitmqctl cluster_status");
+                    "Write it after \"--\": " + base::command("rmqha cluster ctl 2 -- rabbitmqctl cluster_status"));
     }
     auto const status =
         base::run_attached(local::command_of_tool(cluster, *node, words), deadline_of_local(context), context.stop);

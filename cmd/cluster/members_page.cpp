@@ -1,6 +1,7 @@
 #include "cmd/cluster/members_page.hpp"
 
 #include "cmd/cli/command.hpp"
+#include "cmd/cli/typed_hints.hpp"
 #include "cmd/page/steps.hpp"
 
 #include "base/units.hpp"
@@ -45,9 +46,9 @@ MembersReport members_report(procedure::Outcome const& outcome, runner::Runner c
     return report;
 }
 
-std::string members_page(MembersReport const& report)
+base::Advice members_page(MembersReport const& report)
 {
-    std::string text;
+    base::Advice text;
     std::size_t number = 0;
     for (auto const& [step, commands] : report.entries) {
         text += fmt::format("{}. {} {}: {}\n", ++number, step.code, step.node, step.reason);
@@ -64,7 +65,7 @@ std::string members_page(MembersReport const& report)
         return text + stuck_text(*report.stuck, report.remedy);
     }
     text += comparison_page(report.comparison);
-    text += fmt::format("{} {}{}\n", report.node, report.end, reservation_of(report.comparison));
+    text += base::advice("{} {}{}\n", report.node, report.end, reservation_of(report.comparison));
     return text + (report.replicas && report.replicas->wanted > 0 ? text_of(*report.replicas, report.dry_run) : "");
 }
 
@@ -107,7 +108,7 @@ Script script_of(procedure::Outcome const& outcome, runner::Runner const& runner
 void answer(Context& context, MembersReport const& report)
 {
     context.console.answer(context.wants_table()
-                               ? output::escaped_lines(members_page(report))
+                               ? typed_page(context, members_page(report))
                                : output::to_text(members_json(report), context.format() == output::Format::json));
 }
 
@@ -121,7 +122,7 @@ void answer_for_cluster(Context& context, MembersReport const& report)
                 entry.commands.clear();
             }
         }
-        return context.console.answer(output::escaped_lines(members_page(named)));
+        return context.console.answer(typed_page(context, members_page(named)));
     }
     auto json = output::document({{"cluster", report.node}, {"done", report.member && !report.dry_run}});
     auto const members = members_json(report); // items() only refers to it

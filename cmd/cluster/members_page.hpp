@@ -3,6 +3,7 @@
 #include "cmd/cluster/script.hpp"
 #include "cmd/page/comparison.hpp"
 
+#include "base/advice.hpp"
 #include "membership/procedure.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -26,7 +27,7 @@ struct MembersReport {
     };
     std::string node;
     bool member = false; ///< in the end; in a dry run: then
-    std::string end;     ///< what is so when all went well: "is a member of the cluster of rabbit@a"
+    base::Advice end;    ///< what is so when all went well: "is a member of the cluster of rabbit@a"
     bool dry_run = false;
     std::vector<Entry> entries{};
     std::optional<Replicas> replicas{}; ///< nothing: not asked about
@@ -42,7 +43,7 @@ MembersReport members_report(procedure::Outcome const& outcome, runner::Runner c
 /// The steps that a dry run ended with.
 Script script_of(procedure::Outcome const& outcome, runner::Runner const& runner, std::string const& what);
 
-std::string members_page(MembersReport const& report);
+base::Advice members_page(MembersReport const& report);
 nlohmann::ordered_json members_json(MembersReport const& report);
 
 class Context;

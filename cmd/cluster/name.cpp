@@ -56,9 +56,9 @@ std::string changed_cluster_name(Context& context, std::optional<std::string> co
     if (auto const variable = base::environment("RMQHA_CONTEXT"); variable && !given &&
                                                                   context.configuration().given_context().empty() &&
                                                                   in_file(context, *variable) != nullptr) {
-        throw base::Error(base::ExitCode::usage,
-                          fmt::format(R"(RMQHA_CONTEXT: "{}" is not a local cluster)", *variable),
-                          "Name a local cluster with --name; `rmqha cluster list` shows them.");
+        throw base::Error(
+            base::ExitCode::usage, fmt::format(R"(RMQHA_CONTEXT: "{}" is not a local cluster)", *variable),
+            base::advice("Name a local cluster with --name; `{}` shows them.", base::command("rmqha cluster list")));
     }
     return cluster_name(context, given);
 }

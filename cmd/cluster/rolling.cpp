@@ -85,8 +85,8 @@ std::string rebalance_leaders(Context& context, BrokerAccess& access)
                 return {};
             }
         }
-        context.console.warn_incomplete(
-            "the leaders are still spread unevenly; try again with `rmqha queue rebalance`");
+        context.console.warn_incomplete(base::advice("the leaders are still spread unevenly; try again with `{}`",
+                                                     base::command("rmqha queue rebalance")));
         return {};
     } catch (Error const& error) {
         return error.what();
@@ -185,7 +185,7 @@ Script script_for(BrokerAccess& access, RollingReport const& plan, safety::StopF
 
 ExitCode answer_rolling(Context& context, RollingReport const& report)
 {
-    context.console.answer(context.wants_table() ? output::escaped_lines(rolling_page(report, context.console.layout()))
+    context.console.answer(context.wants_table() ? typed_page(context, rolling_page(report, context.console.layout()))
                                                  : rolling_json(report, context.format() == output::Format::json));
     auto const blocked = std::ranges::any_of(
         report.plan, [](auto const& planned) { return !planned.obstacle.empty() || planned.is_down; });
@@ -265,7 +265,8 @@ ExitCode restart_nodes(Context& context, RollingOptions const& options, RollingR
     }
     if (options.upgrades()) {
         report.next_step =
-            with_context_option(context, "to keep this version, enable its feature flags: rmqha cluster enable-flags");
+            ("to keep this version, enable its feature flags: " + base::command("rmqha cluster enable-flags"))
+                .reaching(context.console.reach());
     }
     return answer_rolling(context, report);
 }

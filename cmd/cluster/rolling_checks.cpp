@@ -59,7 +59,7 @@ void require_upgradable(Context& context, UpgradeQuestion question, release::Ver
         throw Error(
             refused ? ExitCode::no : ExitCode::partial,
             fmt::format("the cluster {} ready for RabbitMQ {}", refused ? "is not" : "may not be", to_string(to)),
-            fmt::format("See what to do first: rmqha cluster upgrade-check --to {}", to_string(to)));
+            "See what to do first: " + base::command("rmqha cluster upgrade-check --to {}", to_string(to)));
     }
     if (report.upgrade.steps.size() > 1) {
         auto const& next = report.upgrade.steps.front();
@@ -72,13 +72,12 @@ void require_upgradable(Context& context, UpgradeQuestion question, release::Ver
 void refuse_upgrade_of_pods(runner::Runner const& runner, std::string const& node, std::string const& to)
 {
     if (runner.platform(node) == runner::Platform::kubernetes) {
-        throw Error(ExitCode::usage, "pods cannot be upgraded by a hook: Kubernetes restarts them with their old image",
-                    fmt::format("Let Kubernetes replace the pods in turn:\n"
-                                "  rmqha cluster upgrade-check --to {0}\n"
-                                "Set an image of {0} in the Helm values, manifest or RabbitmqCluster. Then:\n"
-                                "  kubectl rollout status statefulset/NAME\n"
-                                "  rmqha cluster enable-flags",
-                                to));
+        throw Error(
+            ExitCode::usage, "pods cannot be upgraded by a hook: Kubernetes restarts them with their old image",
+            base::advice("Let Kubernetes replace the pods in turn:\n  {}\nSet an image of {} in the Helm values, "
+                         "manifest or RabbitmqCluster. Then:\n  kubectl rollout status statefulset/NAME\n  {}",
+                         base::command("rmqha cluster upgrade-check --to {}", to), to,
+                         base::command("rmqha cluster enable-flags")));
     }
 }
 

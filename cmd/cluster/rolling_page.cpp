@@ -3,6 +3,7 @@
 #include "cmd/page/losses.hpp"
 #include "cmd/page/steps.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 
@@ -18,17 +19,18 @@ std::string unreplicated_text(std::size_t queues)
     return base::counted(queues, "queue") + " without a replica will be unavailable while it is stopped";
 }
 
-std::string rolling_page(RollingReport const& report, output::Layout layout)
+base::Advice rolling_page(RollingReport const& report, output::Layout layout)
 {
-    auto text = bystander_losses_page(report.losses, layout);
+    base::Advice text = bystander_losses_page(report.losses, layout);
     std::size_t number = 0;
     for (auto const& planned : report.plan) {
-        text += fmt::format(
-            "{}. {}{}: {}\n", ++number, planned.node, planned.zone.empty() ? "" : " in zone " + planned.zone,
-            planned.done               ? "nothing to do"
-            : planned.is_down          ? "is not running; bring it back first: rmqha failover recover " + planned.node
-            : planned.obstacle.empty() ? "can be stopped now"
-                                       : "cannot be spared now: " + planned.obstacle);
+        text += base::advice("{}. {}{}: {}\n", ++number, planned.node,
+                             planned.zone.empty() ? "" : " in zone " + planned.zone,
+                             planned.done      ? "nothing to do"
+                             : planned.is_down ? "is not running; bring it back first: " +
+                                                     base::command("rmqha failover recover {}", planned.node)
+                             : planned.obstacle.empty() ? "can be stopped now"
+                                                        : "cannot be spared now: " + planned.obstacle);
         text += planned.unreplicated > 0 ? fmt::format("   {}\n", unreplicated_text(planned.unreplicated)) : "";
         for (auto const& loss : planned.losses) {
             text += fmt::format("   {}: {}\n", loss.object, loss.reason);
@@ -54,11 +56,11 @@ std::string rolling_page(RollingReport const& report, output::Layout layout)
     text += report.nodes == 1 ? "the node is restarted and up to date"
                               : fmt::format("all {} nodes are restarted and up to date", report.nodes);
     text += reservation_of(report.comparison) + "\n";
-    text += report.next_step.empty() ? "" : "→ next: " + report.next_step + "\n";
+    text += next_step_lines(report.next_step, std::numeric_limits<int>::max());
     return report.rebalance_problem.empty()
                ? text
-               : text + fmt::format("leaders were not rebalanced: {}\nDo it with: rmqha queue rebalance\n",
-                                    report.rebalance_problem);
+               : text + base::advice("leaders were not rebalanced: {}\nDo it with: {}\n", report.rebalance_problem,
+                                     base::command("rmqha queue rebalance"));
 }
 
 std::string rolling_json(RollingReport const& report, bool indented)

@@ -2,6 +2,7 @@
 
 #include "cmd/page/comparison.hpp"
 
+#include "base/advice.hpp"
 #include "output/layout.hpp"
 #include "recover/decision.hpp"
 #include "safety/harms.hpp"
@@ -29,7 +30,7 @@ struct RollingReport {
     std::vector<std::string> restarted; ///< by this call
     std::size_t nodes = 0;              ///< to be restarted, those that were already included
     std::string rebalance_problem{};    ///< why leaders were not spread at the end
-    std::string next_step{};            ///< once all is done
+    base::Advice next_step{};           ///< once all is done
     std::optional<procedure::Stuck> stuck;
     safety::Harms losses{}; ///< by this call
     std::optional<recover::Comparison> comparison{};
@@ -38,7 +39,7 @@ struct RollingReport {
 /// "2 queues without a replica will be unavailable while it is stopped"
 std::string unreplicated_text(std::size_t queues);
 
-std::string rolling_page(RollingReport const& report, output::Layout layout);
+base::Advice rolling_page(RollingReport const& report, output::Layout layout);
 std::string rolling_json(RollingReport const& report, bool indented);
 
 } // namespace rmqha::cmd

@@ -9,6 +9,7 @@
 #include "cmd/page/audit.hpp"
 #include "cmd/page/setup_answer.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/shell.hpp"
 #include "config/configuration.hpp"

@@ -122,9 +122,9 @@ ExitCode init_tls(Context& context, TlsInitOptions const& options)
     if (files.back().made && !context.dry_run()) {
         base::write_file(conf, std::string(deploy::tls_conf()), 0644);
     }
-    std::vector<std::string> const next{"rmqha cluster tls install " + base::shell_word(options.folder),
-                                        "rmqha cluster rolling-restart",
-                                        fmt::format("rmqha cluster tls check --authority {0}/ca.pem", options.folder)};
+    std::vector<base::Advice> const next{
+        base::command("rmqha cluster tls install {}", options.folder), base::command("rmqha cluster rolling-restart"),
+        base::command("rmqha cluster tls check --authority {}/ca.pem", options.folder)};
     if (!context.wants_table()) {
         auto json = output::document({{"dry_run", context.dry_run()},
                                       {"folder", options.folder},
@@ -143,7 +143,7 @@ ExitCode init_tls(Context& context, TlsInitOptions const& options)
     text += fmt::format("{}/{} signs certificates that all clients trust: keep it away from the nodes.\n\nNext:\n",
                         options.folder, k_authority_key);
     for (auto const& step : next) {
-        text += fmt::format("  {}\n", step);
+        text += fmt::format("  {}\n", step.text());
     }
     context.console.answer(text);
     return ExitCode::ok;
@@ -198,7 +198,7 @@ struct CheckedListener {
     std::string node;
     health::TlsListener listener;
     std::vector<std::string> problems{};
-    std::string remedy{};
+    base::Advice remedy{};
 
     amqp::ServedCertificate served() const { return listener.served.value_or(amqp::ServedCertificate{}); }
 };
@@ -240,9 +240,8 @@ void check_all(Context& context, std::vector<CheckedListener>& all, TlsCheckOpti
             one.problems.push_back(fmt::format("expires in {} days", (*end - now) / std::chrono::days(1)));
             one.remedy = one.remedy.empty() ? base::k_renew_certificate : one.remedy;
         }
-        one.remedy = one.remedy.empty()
-                         ? ""
-                         : base::as_typed(health::with_reload(one.remedy, one.node), health::reach_of(context));
+        one.remedy =
+            one.remedy.empty() ? "" : health::with_reload(one.remedy, one.node).reaching(health::reach_of(context));
     }
 }
 
@@ -291,10 +290,10 @@ void show_checked(Context& context, std::vector<CheckedListener> const& all, Unc
     }
     auto const layout = context.console.layout();
     context.console.answer(table.render(layout));
-    std::set<std::string> said;
+    std::set<base::Advice> said;
     for (auto const& one : all) {
         if (!one.remedy.empty() && said.insert(one.remedy).second) {
-            context.console.answer(wrapped("→ next: " + output::escaped(one.remedy), layout.width, 2) + "\n");
+            context.console.answer(next_step_lines(one.remedy, layout.width));
         }
     }
 }
@@ -309,7 +308,7 @@ ExitCode check_own_listeners(Context& context, TlsCheckOptions const& options, E
         }
     }
     check_all(context, all, options);
-    if (std::ranges::all_of(all, &std::string::empty, &CheckedListener::remedy)) {
+    if (std::ranges::all_of(all, &base::Advice::empty, &CheckedListener::remedy)) {
         throw Error(refusal);
     }
     context.console.warn("the management API cannot be asked for further listeners");
@@ -330,7 +329,8 @@ ExitCode check_tls(Context& context, TlsCheckOptions const& options)
     auto all = secured_listeners(context, listeners);
     check_all(context, all, options);
     if (all.empty()) {
-        throw Error(ExitCode::no, "no node has a listener with TLS", "To set it up: rmqha cluster tls init HOST...");
+        throw Error(ExitCode::no, "no node has a listener with TLS",
+                    "To set it up: " + base::command("rmqha cluster tls init HOST..."));
     }
     show_checked(context, all, unchecked);
     bool const bad = std::ranges::any_of(all, [](auto const& one) { return !one.remedy.empty(); });

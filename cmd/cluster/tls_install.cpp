@@ -5,6 +5,7 @@
 #include "cmd/cluster/commands.hpp"
 #include "cmd/page/steps.hpp"
 
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "membership/tls_files.hpp"
 #include "output/json.hpp"
@@ -24,10 +25,10 @@ struct TlsInstallOptions {
     std::string directory = "tls";
 };
 
-std::string installation_page(membership::Installation const& installation, TlsInstallOptions const& options,
-                              bool dry_run)
+base::Advice installation_page(membership::Installation const& installation, TlsInstallOptions const& options,
+                               bool dry_run)
 {
-    std::string text;
+    base::Advice text;
     for (auto const& file : installation.written) {
         text += fmt::format("{}: {} {}\n", file.node, dry_run ? "would write" : "wrote", file.path);
     }
@@ -38,9 +39,9 @@ std::string installation_page(membership::Installation const& installation, TlsI
         return "all nodes already have these files\n";
     }
     return dry_run ? text
-                   : text + fmt::format("\nNext:\n  rmqha cluster rolling-restart\n"
-                                        "  rmqha cluster tls check --authority {}\n",
-                                        base::shell_word(options.directory + "/ca.pem"));
+                   : text + base::advice(
+                                "\nNext:\n  {}\n  {}\n", base::command("rmqha cluster rolling-restart"),
+                                base::command("rmqha cluster tls check --authority {}", options.directory + "/ca.pem"));
 }
 
 nlohmann::ordered_json installation_json(membership::Installation const& installation, bool dry_run)
@@ -62,7 +63,7 @@ base::ExitCode install_tls(Context& context, TlsInstallOptions const& options)
     require_hosts(context);
     if (runs_local_cluster(context)) {
         throw base::Error(base::ExitCode::usage, "a local cluster makes its own certificates",
-                          "Start one with: rmqha cluster up --tls");
+                          "Start one with: " + base::command("rmqha cluster up --tls"));
     }
     auto const names = known_names(context);
     std::vector<membership::HostFile> files;
@@ -77,8 +78,8 @@ base::ExitCode install_tls(Context& context, TlsInstallOptions const& options)
                   {.runner = *runner, .journal = journal, .timeout = k_install_time, .dry_run = context.dry_run()},
                   [&](procedure::World const& world) { installation = membership::install_files(files, world); });
     add_context_option(context, installation.outcome.stuck);
-    auto const page = with_context_option(context, installation_page(installation, options, context.dry_run()));
-    answer(context, output::escaped_lines(page),
+    auto const page = typed_page(context, installation_page(installation, options, context.dry_run()));
+    answer(context, page,
            with_changed(context, installation_json(installation, context.dry_run()), !installation.written.empty()));
     return installation.outcome.done() ? base::ExitCode::ok : base::ExitCode::no;
 }

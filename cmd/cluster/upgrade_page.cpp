@@ -2,6 +2,7 @@
 
 #include "cmd/page/parts.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
@@ -69,22 +70,16 @@ std::string steps_table(Upgrade const& upgrade, output::Layout layout)
 
 std::string upgrade_finding(audit::Finding const& finding, output::Layout layout)
 {
-    constexpr std::size_t k_indent = 10;
     std::string const severity(to_string(finding.severity));
     auto objects = fmt::format("{}", fmt::join(finding.objects, ", "));
     if (finding.count > finding.objects.size()) {
         objects += fmt::format(" and {} more", base::format_count(finding.count - finding.objects.size()));
     }
-    auto text = output::styled(severity, style_of(finding.severity), layout.color) +
-                std::string(k_indent - severity.size(), ' ') +
-                wrapped(output::escaped(fmt::format("{} {}: {}", finding.code, objects, finding.evidence)),
-                        layout.width, k_indent) +
-                "\n";
-    if (!finding.remedy.empty()) {
-        text += std::string(k_indent, ' ') +
-                wrapped("→ next: " + output::escaped(finding.remedy), layout.width, k_indent + 2) + "\n";
-    }
-    return text;
+    return entry_lines({.label = severity,
+                        .style = style_of(finding.severity),
+                        .text = fmt::format("{} {}: {}", finding.code, objects, finding.evidence),
+                        .remedy = finding.remedy},
+                       layout);
 }
 
 std::string findings_text(std::string const& heading, std::vector<audit::Finding> const& findings,
@@ -130,13 +125,14 @@ std::string upgrade_page(UpgradeReport const& report, output::Layout layout)
     }
     if (upgrade.verdict == Verdict::yes && !upgrade.done) {
         auto const next = upgrade.steps.size() < 2 ? to_string(upgrade.to) : to_string(upgrade.steps.front().series);
-        auto const how = report.in_pods
-                             ? fmt::format("set an image of {} in the Helm values, manifest or RabbitmqCluster; "
-                                           "when all pods run it: rmqha cluster enable-flags",
-                                           next)
-                             : fmt::format("rmqha cluster rolling-upgrade --to {} --hook COMMAND", next);
-        auto const advice = "→ next: back up the definitions, because an upgrade cannot be undone; then: " + how;
-        text += "\n" + wrapped(base::as_typed(advice, report.reach), layout.width, 2) + "\n";
+        auto const how =
+            report.in_pods
+                ? base::advice(
+                      "set an image of {} in the Helm values, manifest or RabbitmqCluster; when all pods run it: {}",
+                      next, base::command("rmqha cluster enable-flags"))
+                : base::command("rmqha cluster rolling-upgrade --to {} --hook COMMAND", next);
+        auto const advice = "back up the definitions, because an upgrade cannot be undone; then: " + how;
+        text += "\n" + next_step_lines(advice.reaching(report.reach), layout.width);
     }
     return text;
 }

@@ -2,7 +2,7 @@
 
 #include "cmd/page/status.hpp"
 
-#include "base/remedy.hpp"
+#include "base/advice.hpp"
 #include "maintenance/upgrade.hpp"
 #include "output/layout.hpp"
 

@@ -1,5 +1,6 @@
 #include "cmd/cluster/views.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
@@ -141,7 +142,7 @@ void BootView::warn(std::string const& text)
     m_console.warn(text);
 }
 
-std::string started_view(local::LocalCluster const& cluster, std::optional<base::Duration> took, output::Format format)
+base::Advice started_view(local::LocalCluster const& cluster, std::optional<base::Duration> took, output::Format format)
 {
     if (format != output::Format::table) {
         auto json = json_of(cluster);
@@ -171,8 +172,8 @@ std::string started_view(local::LocalCluster const& cluster, std::optional<base:
                             (cluster.folder / local::k_client_certificate_file).string());
     }
     text += fmt::format("user {}, password in {}\n", local::k_user, (cluster.folder / local::k_password_file).string());
-    return text + fmt::format("use it:  rmqha --context {} connect\nstop it: rmqha cluster down --name {}\n",
-                              cluster.name, cluster.name);
+    return text + base::advice("use it:  {}\nstop it: {}\n", base::command("rmqha --context {} connect", cluster.name),
+                               base::command("rmqha cluster down --name {}", cluster.name));
 }
 
 std::string status_view(local::ClusterStatus const& status, output::Format format, output::Console const& console,

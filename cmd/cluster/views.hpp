@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "local/local.hpp"
 #include "output/console.hpp"
 #include "output/list.hpp"
@@ -29,7 +30,8 @@ private:
 
 /// The answers of `cluster up`, `status` and `list`, as text or JSON.
 /// `took` is empty if it was running already.
-std::string started_view(local::LocalCluster const& cluster, std::optional<base::Duration> took, output::Format format);
+base::Advice started_view(local::LocalCluster const& cluster, std::optional<base::Duration> took,
+                          output::Format format);
 /// `more`: fields that the JSON has besides.
 std::string status_view(local::ClusterStatus const& status, output::Format format, output::Console const& console,
                         nlohmann::ordered_json const& more);

@@ -5,6 +5,7 @@
 #include "cmd/cli/tree.hpp"
 #include "cmd/consume/output.hpp"
 
+#include "base/advice.hpp"
 #include "base/child.hpp"
 #include "base/process.hpp"
 #include "base/stop.hpp"
@@ -279,15 +280,18 @@ base::ExitCode consume(Context& context, ConsumeOptions const& options)
         return watch_exchange(context, options);
     }
     if (!options.binding_keys.empty()) {
-        throw base::Error(base::ExitCode::usage, "--binding-key needs --exchange", "See \"rmqha consume --help\".");
+        throw base::Error(base::ExitCode::usage, "--binding-key needs --exchange",
+                          base::advice("See \"{}\".", base::command("rmqha consume --help")));
     }
     if (!options.where.conditions.empty()) {
         throw base::Error(base::ExitCode::usage, "--where needs --exchange: a consumer cannot skip messages of a queue",
-                          "To look at some of them, use `rmqha queue inspect --where`; to take them out, `rmqha queue "
-                          "move --where`.");
+                          base::advice("To look at some of them, use `{}`; to take them out, `{}`.",
+                                       base::command("rmqha queue inspect --where"),
+                                       base::command("rmqha queue move --where")));
     }
     if (options.consume.queue.empty()) {
-        throw base::Error(base::ExitCode::usage, "consume: missing argument QUEUE", "See \"rmqha consume --help\".");
+        throw base::Error(base::ExitCode::usage, "consume: missing argument QUEUE",
+                          base::advice("See \"{}\".", base::command("rmqha consume --help")));
     }
     if (options.peek) {
         return peek(context, options);

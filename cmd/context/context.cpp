@@ -5,6 +5,7 @@
 #include "cmd/context/changes.hpp"
 #include "cmd/context/import.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/secrets.hpp"
 #include "base/shell.hpp"
@@ -126,7 +127,8 @@ ExitCode list_contexts(Context& context, ListStyle const& style)
     }
     if (context.wants_table()) {
         answer_list(context, std::move(list), style,
-                    "no contexts yet; create one with `rmqha context set NAME node=HOST` or `rmqha cluster up`");
+                    base::advice("no contexts yet; create one with `{}` or `{}`",
+                                 base::command("rmqha context set NAME node=HOST"), base::command("rmqha cluster up")));
     } else {
         answer_json(context, output::document({{"contexts", entries}}));
     }
@@ -146,7 +148,8 @@ ExitCode show(Context& context, std::string const& name)
     auto& configuration = context.configuration();
     auto const* const current = configuration.context();
     if (name.empty() && current == nullptr) {
-        throw Error(ExitCode::config, "no context is selected", "Name one from `rmqha context list`.");
+        throw Error(ExitCode::config, "no context is selected",
+                    base::advice("Name one from `{}`.", base::command("rmqha context list")));
     }
     auto const& entry = name.empty() ? *current : configuration.context(name);
     bool const is_current = current != nullptr && current->name == entry.name;
@@ -262,7 +265,7 @@ ExitCode remove(Context& context, std::string const& name)
     auto const& entry = configuration.context(name);
     if (entry.local) {
         throw Error(ExitCode::usage, fmt::format("context \"{}\": belongs to a local cluster", name),
-                    "To remove the cluster with all its data: rmqha cluster down --name " + base::shell_word(name));
+                    "To remove the cluster with all its data: " + base::command("rmqha cluster down --name {}", name));
     }
     if (entry.path != configuration.own_file().string()) {
         throw Error(ExitCode::usage, fmt::format("context \"{}\": defined in {}", name, entry.path),
@@ -272,7 +275,8 @@ ExitCode remove(Context& context, std::string const& name)
     auto const text = config::without_context(own.text, entry.path, name);
     auto const code = write(context, own, text, fmt::format("context \"{}\" deleted from {}", name, entry.path));
     if (!context.dry_run() && config::parse_file(own.text, entry.path, {}).current == name) {
-        context.console.warn("it was the current context; choose another with `rmqha context use NAME`");
+        context.console.warn(base::advice("it was the current context; choose another with `{}`",
+                                          base::command("rmqha context use NAME")));
     }
     return code;
 }

@@ -4,6 +4,7 @@
 #include "cmd/cli/own_text.hpp"
 #include "cmd/context/changes.hpp"
 
+#include "base/advice.hpp"
 #include "base/secrets.hpp"
 #include "base/units.hpp"
 #include "config/edit.hpp"
@@ -148,8 +149,9 @@ base::ExitCode import_cluster(Context& context, ImportOptions const& options)
     try {
         auto const user = log_in_to(context, entry);
         json["user"] = user;
-        page += fmt::format("logged in as \"{}\"; next: rmqha monitor status{}\n", user,
-                            is_default ? "" : " --context " + name);
+        page += base::advice("logged in as \"{}\"; next: {}\n", user,
+                             base::command("rmqha monitor status").reaching({.context = is_default ? "" : name}))
+                    .text();
     } catch (base::Error const& error) {
         answer(context, page, json);
         auto const* const login = "To give a login, run this command again with --user and --password-file.";

@@ -2,6 +2,7 @@
 
 #include "cmd/page/parts.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/text.hpp"
 #include "safety/harms.hpp"
@@ -137,30 +138,23 @@ std::string group_text(Group const& group, std::size_t limit, output::Layout lay
                                                              base::format_count(group.size() - limit));
         }
     }
-    if (!first.remedy.empty()) {
-        text += std::string(k_text_column, ' ') +
-                wrapped("→ next: " + output::escaped(first.remedy), layout.width, k_text_column + 2) + "\n";
-    }
-    return text;
+    return text + next_step_lines(first.remedy, layout.width, k_text_column);
 }
 
 std::string next_step(StopAnswer const& answer, base::Reach const& reach, output::Layout layout)
 {
-    std::vector<std::string> drains;
+    std::vector<base::Advice> drains;
     for (Stopping const& node : answer.nodes) {
         if (node.state == health::NodeState::running) {
-            drains.push_back(base::as_typed("rmqha cluster drain " + node.name, reach));
+            drains.push_back(base::command("rmqha cluster drain {}", node.name).reaching(reach));
         }
     }
     if (answer.verdict != Verdict::yes || drains.empty()) {
         return {};
     }
-    return "\n" +
-           wrapped("→ next: " + output::escaped(fmt::format("{}", fmt::join(drains, " && "))) +
-                       ", to move clients and leaders to other nodes; then stop " +
-                       (answer.nodes.size() > 1 ? "them" : "it"),
-                   layout.width, 2) +
-           "\n";
+    return "\n" + next_step_lines(base::advice("{}, to move clients and leaders to other nodes; then stop {}",
+                                               base::joined(drains, " && "), answer.nodes.size() > 1 ? "them" : "it"),
+                                  layout.width);
 }
 
 std::string because_of(StopAnswer const& answer)
@@ -258,7 +252,9 @@ std::string can_stop_page(CanStopReport const& report, output::Layout layout)
     if (!report.each) {
         page += next_step(report.answers.front(), report.reach, layout);
     } else if (any_queue(report)) {
-        page += "\nrun \"rmqha failover can-stop NODE\" to list the queues\n";
+        page += base::advice("\nrun \"{}\" to list the queues\n", base::command("rmqha failover can-stop NODE"))
+                    .reaching(report.reach)
+                    .text();
     }
     return page + survival_line(report.survival, layout);
 }

@@ -2,7 +2,7 @@
 
 #include "cmd/page/status.hpp"
 
-#include "base/remedy.hpp"
+#include "base/advice.hpp"
 #include "output/layout.hpp"
 #include "safety/stop_answer.hpp"
 

@@ -2,6 +2,7 @@
 
 #include "cmd/page/parts.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/text.hpp"
 
@@ -122,17 +123,12 @@ std::string table_of(DetectReport const& report, PageOptions const& options)
 }
 
 /// A word in its colour, and behind it what there is to say, wrapped.
-std::string entry(std::string const& word, Style style, std::string const& text, std::string const& remedy,
+std::string entry(std::string const& word, Style style, std::string const& text, base::Advice const& remedy,
                   PageOptions const& options)
 {
-    std::string result = "\n" + output::styled(word, style, options.layout.color) +
-                         std::string(k_detail_indent - std::min(k_detail_indent - 1, word.size()), ' ') +
-                         wrapped(output::escaped(text), options.layout.width, k_detail_indent) + "\n";
-    if (!remedy.empty()) {
-        result += std::string(k_detail_indent, ' ') +
-                  wrapped("→ next: " + output::escaped(remedy), options.layout.width, k_detail_indent + 2) + "\n";
-    }
-    return result;
+    return "\n" +
+           entry_lines({.label = word, .style = style, .text = text, .remedy = remedy, .indent = k_detail_indent},
+                       options.layout);
 }
 
 std::string upper(std::string text)

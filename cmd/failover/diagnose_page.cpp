@@ -67,17 +67,12 @@ std::string timeline_text(logs::Diagnosis const& diagnosis, DiagnosePageOptions 
 
 std::string cause_text(logs::Cause const& cause, DiagnosePageOptions const& options)
 {
-    constexpr std::size_t k_indent = 10;
-    std::string const blank(k_indent, ' ');
-    std::string const certainty(to_string(cause.certainty));
-    auto const style = cause.certainty == Certainty::possible ? Style::warning : Style::bad;
-    auto text = output::styled(certainty, style, options.layout.color) + std::string(k_indent - certainty.size(), ' ') +
-                wrapped(output::escaped(cause.code + ": " + cause.summary), options.layout.width, k_indent) + "\n";
-    for (auto const& line : cause.evidence) {
-        text += blank + wrapped("- " + output::escaped(line), options.layout.width, k_indent + 2) + "\n";
-    }
-    return text + blank + wrapped("→ next: " + output::escaped(cause.remedy), options.layout.width, k_indent + 2) +
-           "\n";
+    return entry_lines({.label = std::string(to_string(cause.certainty)),
+                        .style = cause.certainty == Certainty::possible ? Style::warning : Style::bad,
+                        .text = cause.code + ": " + cause.summary,
+                        .details = cause.evidence,
+                        .remedy = cause.remedy},
+                       options.layout);
 }
 
 std::string errors_text(logs::Diagnosis const& diagnosis, DiagnosePageOptions const& options)

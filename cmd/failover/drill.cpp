@@ -5,6 +5,7 @@
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/drill_page.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
@@ -84,7 +85,7 @@ std::string await_leader(Context& context, drill::Queue const& queue)
         }
     }
     throw Error(ExitCode::unavailable, "cannot find out which node leads the queue",
-                "Check the health of the cluster: rmqha monitor status");
+                "Check the health of the cluster: " + base::command("rmqha monitor status"));
 }
 
 /// Empty without --zone. Asked before each round: a pod may come back in another zone.
@@ -138,7 +139,7 @@ drill::RoundResult run_round(Context& context, session::Management& api, DrillOp
         nodes = {target.choose(leader, harmless)};
     }
     auto const node = fmt::format("{}", fmt::join(nodes, ", "));
-    std::vector<std::string> while_broken;
+    std::vector<base::Advice> while_broken;
     for (auto const& one : nodes) {
         while_broken.push_back(drill::broken_behind(kind, one));
     }

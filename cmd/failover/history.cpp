@@ -107,9 +107,8 @@ base::ExitCode history(Context& context, HistoryOptions const& options)
     } else {
         auto const of = options.about.empty() ? "" : " about " + options.about;
         answer_list(context, event_list(events), options.style,
-                    fmt::format("no events{}: this user's \"rmqha failover run\", \"recover\" and \"detect\" have "
-                                "recorded none",
-                                of));
+                    base::advice("no events{}: this user's \"{}\", \"recover\" and \"detect\" have recorded none", of,
+                                 base::command("rmqha failover run")));
     }
     return base::ExitCode::ok;
 }

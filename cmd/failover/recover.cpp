@@ -2,6 +2,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/typed_hints.hpp"
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/recover_page.hpp"
 #include "cmd/page/comparison.hpp"
@@ -60,7 +61,7 @@ ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string
     report.abridges = context.console.answers_to_terminal() && !context.console.layout().verbose;
     report.given_up = recover::given_up_nodes(report.facts);
     add_context_option(context, report.stuck);
-    answer(context, output::escaped_lines(recovery_page(report)),
+    answer(context, typed_page(context, recovery_page(report)),
            with_changed(context, recovery_json(report), !report.entries.empty()));
     if (report.stuck || !left_to_undo(report).empty()) {
         return ExitCode::no;
@@ -167,10 +168,12 @@ ExitCode recover_nodes(Context& context, RecoverOptions const& options)
     bool const gives_up = !options.lost.empty() && !options.cluster;
     if (options.node.empty() != options.cluster && !gives_up) {
         throw Error(ExitCode::usage, "recover: name a node, or give --cluster",
-                    "Use: rmqha failover recover rabbit2, or: rmqha failover recover --cluster");
+                    base::advice("Use: {}, or: {}", base::command("rmqha failover recover rabbit2"),
+                                 base::command("rmqha failover recover --cluster")));
     }
     if (options.replace && options.node.empty()) {
-        throw Error(ExitCode::usage, "--replace: only for one node", "Use: rmqha failover recover rabbit2 --replace");
+        throw Error(ExitCode::usage, "--replace: only for one node",
+                    "Use: " + base::command("rmqha failover recover rabbit2 --replace"));
     }
     if (options.no_backup && !gives_up) {
         throw Error(ExitCode::usage, "--no-backup: only for --lost without --cluster", "Leave it out.");
@@ -187,9 +190,11 @@ ExitCode recover_nodes(Context& context, RecoverOptions const& options)
         .backup = !options.no_backup};
     auto const& context_name = context.settings().context; // without it, --node would not use its login
     for (std::size_t i = 0; i < known.names.size(); ++i) {
-        request.wanted.node_options[known.names[i]] =
-            (context_name.empty() ? "" : "--context " + base::shell_word(context_name) + " ") + "--node " +
-            base::shell_word(config::to_text(context.settings().nodes.at(i)));
+        auto& words = request.wanted.node_options[known.names[i]];
+        if (!context_name.empty()) {
+            words = {"--context", context_name};
+        }
+        words.insert(words.end(), {"--node", config::to_text(context.settings().nodes.at(i))});
     }
     request.what = options.node.empty() ? request.what : request.wanted.node;
     for (auto const& word : options.lost) {

@@ -3,6 +3,7 @@
 #include "cmd/page/comparison.hpp"
 #include "cmd/page/steps.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "recover/pod_decision.hpp"
@@ -63,18 +64,19 @@ std::string single_replica_note(recover::Facts const& facts)
     return single.empty() ? "" : fmt::format("Only one replica is left of {}\n", labels_of(single));
 }
 
-std::string given_up_note(std::vector<std::string> const& names, recover::Facts const& facts)
+base::Advice given_up_note(std::vector<std::string> const& names, recover::Facts const& facts)
 {
     if (facts.orchestrator.set) {
-        return fmt::format("Given up: {}\nNever start these with their old volumes. To bring them back empty: rmqha "
-                           "failover recover --cluster\n{}\n",
-                           fmt::join(names, ", "), recover::unready_survivors(facts));
+        return base::advice(
+            "Given up: {}\nNever start these with their old volumes. To bring them back empty: {}\n{}\n",
+            fmt::join(names, ", "), base::command("rmqha failover recover --cluster"),
+            recover::unready_survivors(facts));
     }
-    return fmt::format("Given up: {}\nNever start these with their old data: disable their services, "
-                       "or wipe their disks.\nTo bring one back empty: rmqha failover recover NODE\nTo "
-                       "get back to full strength, name the survivors and the new hosts in "
-                       "the\ncluster's file: rmqha cluster form FILE\n\n",
-                       fmt::join(names, ", "));
+    return base::advice("Given up: {}\nNever start these with their old data: disable their services, or wipe their "
+                        "disks.\nTo bring one back empty: {}\nTo get back to full strength, name the survivors and the "
+                        "new hosts in the\ncluster's file: {}\n\n",
+                        fmt::join(names, ", "), base::command("rmqha failover recover NODE"),
+                        base::command("rmqha cluster form FILE"));
 }
 
 } // namespace
@@ -97,9 +99,9 @@ std::string rescue_plan_page(recover::RescuePlan const& plan)
     return text;
 }
 
-std::string recovery_page(RecoveryReport const& report)
+base::Advice recovery_page(RecoveryReport const& report)
 {
-    std::string text = report.dry_run ? rescue_plan_page(report.plan) : ""; // else it was shown before the question
+    base::Advice text = report.dry_run ? rescue_plan_page(report.plan) : ""; // else it was shown before the question
     text += text.empty() ? "" : "\n";
     if (report.dry_run && !report.entries.empty()) {
         text += "Planned steps, as far as known:\n\n";
@@ -121,7 +123,7 @@ std::string recovery_page(RecoveryReport const& report)
             text += fmt::format("   failed: {}\n", problem);
         }
     }
-    if (report.dry_run && text.contains(" eval ...\n")) {
+    if (report.dry_run && text.text().contains(" eval ...\n")) {
         text += "--verbose shows each \"eval ...\" in full.\n";
     }
     for (auto const& reason : report.waits) {
@@ -146,8 +148,9 @@ std::string recovery_page(RecoveryReport const& report)
     if (auto const left = left_to_undo(report); !left.empty()) {
         return text + left;
     }
-    auto const* const nothing = report.has_doubts ? "needs no recovery: nothing to do, but see rmqha monitor check"
-                                                  : "is healthy: nothing to do";
+    base::Advice const nothing =
+        report.has_doubts ? "needs no recovery: nothing to do, but see " + base::command("rmqha monitor check")
+                          : "is healthy: nothing to do";
     bool const needs_boot = std::ranges::any_of(report.entries, [](auto const& entry) {
         return std::ranges::count(entry.step.commands, decltype(procedure::Command::what)(runner::Act::start),
                                   &procedure::Command::what) > 0;
@@ -157,14 +160,14 @@ std::string recovery_page(RecoveryReport const& report)
                                  : !report.waits.empty() ? "needs nothing else, if these waits end"
                                  : needs_boot            ? "would be healthy after this, if each boot succeeds"
                                                          : "would be healthy after this";
-    auto const* const end = report.entries.empty() && report.waits.empty() && !report.comparison ? nothing
-                            : report.dry_run                                                     ? foreseen
-                            : is_healthy(report.comparison)                                      ? "has recovered"
-                                                                                                 : "is running again";
-    return text + fmt::format("{} {}{}\n", report.what, end, reservation_of(report.comparison));
+    base::Advice const end = report.entries.empty() && report.waits.empty() && !report.comparison ? nothing
+                             : report.dry_run                                                     ? foreseen
+                             : is_healthy(report.comparison)                                      ? "has recovered"
+                                                                                                  : "is running again";
+    return text + base::advice("{} {}{}\n", report.what, end, reservation_of(report.comparison));
 }
 
-std::string left_to_undo(RecoveryReport const& report)
+base::Advice left_to_undo(RecoveryReport const& report)
 {
     bool const is_over =
         report.given_up.empty() && report.waits.empty() && !(report.dry_run && !report.entries.empty());

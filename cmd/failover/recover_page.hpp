@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "recover/rescue.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -36,10 +37,10 @@ struct RecoveryReport {
 /// A line for each queue that --lost costs something, and their number for those that lose nothing.
 std::string rescue_plan_page(recover::RescuePlan const& plan);
 
-std::string recovery_page(RecoveryReport const& report);
+base::Advice recovery_page(RecoveryReport const& report);
 nlohmann::ordered_json recovery_json(RecoveryReport const& report);
 
 /// What keeps clients from the pods although the nodes are back; empty if nothing does.
-std::string left_to_undo(RecoveryReport const& report);
+base::Advice left_to_undo(RecoveryReport const& report);
 
 } // namespace rmqha::cmd

@@ -5,6 +5,7 @@
 #include "cmd/monitor/reports.hpp"
 #include "cmd/page/parts.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/units.hpp"
 #include "bundle/contents.hpp"
@@ -105,7 +106,7 @@ ExitCode write_bundle(Context& context, BundleOptions const& options)
         auto const& first = contents.missing().front();
         throw base::Error(ExitCode::unavailable,
                           fmt::format("nothing could be collected: {}: {}", first.part, first.reason),
-                          "Check the nodes and the login with `rmqha connect`.");
+                          base::advice("Check the nodes and the login with `{}`.", base::command("rmqha connect")));
     }
     auto const archive = bundle::archive_of(folder, files, time);
     if (!context.dry_run()) {

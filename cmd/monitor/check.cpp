@@ -6,6 +6,7 @@
 #include "cmd/monitor/commands.hpp"
 
 #include "alerts/notices.hpp"
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/units.hpp"
 #include "health/baseline_file.hpp"
@@ -106,7 +107,7 @@ void accept_warnings(Context& context, std::string const& path, health::Snapshot
             return gap.partial || gap.fact != codes::Fact::lengths;
         })) {
         throw Error(ExitCode::unavailable, path + " was not written: the queues and their lengths are not known",
-                    "See why with `rmqha monitor status --explain`.");
+                    base::advice("See why with `{}`.", base::command("rmqha monitor status --explain")));
     }
     auto const update = health::updated_baseline(
         health::baseline_to_replace(path), health::make_report(snapshot, report.checks, report.rules).findings,

@@ -103,8 +103,7 @@ std::string node_section(UsageReport const& report, usage::Node const& node, out
             bool const is_first = &cause == &causes.front();
             text += (is_first ? "\n" : "") +
                     usage_line(fmt::format("about {}: {}", amount(cause.amount), cause.text), layout);
-            text +=
-                is_first && is_short ? usage_line("→ next: " + base::as_typed(cause.remedy, report.reach), layout) : "";
+            text += is_first && is_short ? next_step_lines(cause.remedy.reaching(report.reach), layout.width) : "";
         }
     };
     auto const is_half_used = [](auto const& used, auto const& limit) { return used && limit && 2 * *used >= *limit; };
@@ -184,7 +183,7 @@ ordered_json causes_json(std::vector<usage::Cause> const& causes, base::Reach co
         list.push_back({{"kind", cause.kind},
                         {"amount", cause.amount},
                         {"text", cause.text},
-                        {"remedy", base::as_typed(cause.remedy, reach)}});
+                        {"remedy", cause.remedy.reaching(reach)}});
     }
     return list;
 }

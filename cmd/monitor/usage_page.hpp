@@ -1,6 +1,6 @@
 #pragma once
 
-#include "base/remedy.hpp"
+#include "base/advice.hpp"
 #include "output/layout.hpp"
 #include "usage/facts.hpp"
 

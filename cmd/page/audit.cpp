@@ -84,19 +84,15 @@ Json finding_json(audit::Finding const& finding)
 
 std::string audit_page(Audit const& audit, output::Layout const& options)
 {
-    constexpr std::size_t k_indent = 10;
     auto text = zones_page(audit.zones, options);
     for (auto const& [codes, first] : alike(audit.findings)) {
         auto const& finding = *first;
-        std::string const severity(to_string(finding.severity));
         auto const what = fmt::format("{} {}: {}", fmt::join(codes, ", "), objects_text(finding), finding.evidence);
-        text += output::styled(severity, style_of(finding.severity), options.color) +
-                std::string(k_indent - severity.size(), ' ') + wrapped(output::escaped(what), options.width, k_indent) +
-                "\n";
-        if (!finding.remedy.empty()) {
-            text += std::string(k_indent, ' ') +
-                    wrapped("→ next: " + output::escaped(finding.remedy), options.width, k_indent + 2) + "\n";
-        }
+        text += entry_lines({.label = std::string(to_string(finding.severity)),
+                             .style = style_of(finding.severity),
+                             .text = what,
+                             .remedy = finding.remedy},
+                            options);
     }
     return summary(audit, options.width) + (text.empty() ? "" : "\n") + text;
 }

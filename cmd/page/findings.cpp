@@ -1,10 +1,11 @@
 #include "cmd/page/parts.hpp"
-#include "base/first_few.hpp"
-#include "queues/listing.hpp"
 
+#include "base/advice.hpp"
+#include "base/first_few.hpp"
 #include "base/units.hpp"
 #include "health/urgency.hpp"
 #include "output/text.hpp"
+#include "queues/listing.hpp"
 
 #include <fmt/format.h>
 
@@ -37,18 +38,12 @@ std::map<std::string, std::vector<Finding const*>> by_object(std::vector<Finding
     return objects;
 }
 
-std::string entry_lines(Severity severity, std::string const& what, std::string const& remedy,
+std::string entry_lines(Severity severity, std::string const& what, base::Advice const& remedy,
                         output::Layout const& layout)
 {
-    constexpr std::size_t k_indent = 10;
-    std::string const label(to_string(severity));
-    auto text = output::styled(label, style_of(severity), layout.color) + std::string(k_indent - label.size(), ' ') +
-                wrapped(output::escaped(what), layout.width, k_indent) + "\n";
-    if (!remedy.empty()) {
-        text += std::string(k_indent, ' ') + wrapped("→ next: " + output::escaped(remedy), layout.width, k_indent + 2) +
-                "\n";
-    }
-    return text;
+    return cmd::entry_lines(
+        {.label = std::string(to_string(severity)), .style = style_of(severity), .text = what, .remedy = remedy},
+        layout);
 }
 
 /// All folded entries as one; empty if there are none.

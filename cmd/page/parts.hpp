@@ -2,6 +2,7 @@
 
 #include "cmd/page/status.hpp"
 
+#include "base/advice.hpp"
 #include "health/digest.hpp"
 #include "output/table.hpp"
 
@@ -20,9 +21,26 @@ std::string in_short(health::Finding const& finding);
 /// "2/3": copies that are of use, of all.
 std::string copies_text(health::Queue const& queue, std::set<std::string> const& running);
 
-/// Breaks `text` at blanks into lines of at most `width` columns, all but the first indented by `indent`. A command
-/// stays on one line, however long, so that it can be pasted.
-std::string wrapped(std::string const& text, int width, std::size_t indent);
+/// Breaks `text` at blanks into lines of at most `width` columns, all but the first indented by `indent`. Commands
+/// stay on one line, however long, so that they can be pasted.
+std::string wrapped(base::Advice const& text, int width, std::size_t indent);
+
+/// The same of a text that is not escaped yet.
+std::string escaped_and_wrapped(base::Advice const& text, int width, std::size_t indent);
+
+/// "→ next: REMEDY", indented, escaped and wrapped, with a line end; empty if there is no remedy.
+std::string next_step_lines(base::Advice const& remedy, int width, std::size_t indent = 0);
+
+/// What pages show of a finding of any kind. Its texts are not escaped yet.
+struct FindingEntry {
+    std::string label; ///< its severity or certainty
+    output::Style style{};
+    std::string text{};
+    std::vector<std::string> details{}; ///< a list below the text
+    base::Advice remedy{};
+    std::size_t indent = 10;
+};
+std::string entry_lines(FindingEntry const& entry, output::Layout const& layout);
 
 /// "NODE-DOWN r3@h3: why", and which others are like it.
 std::string finding_text(health::DigestEntry const& entry);

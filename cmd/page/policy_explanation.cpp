@@ -159,7 +159,7 @@ std::string lint_page(std::vector<policy::LintFinding> const& findings, std::opt
                             : finding.kind == PolicyKind::policy ? "policy"
                                                                  : "operator policy",
                             output::escaped(of_queue ? finding.queue : finding.policy), output::escaped(finding.vhost),
-                            output::escaped(finding.text), finding.remedy);
+                            output::escaped(finding.text), finding.remedy.text());
     }
     return page;
 }

@@ -117,7 +117,7 @@ std::string obstacles_text(setup::Plan const& plan, bool color)
     for (auto const& obstacle : plan.obstacles) {
         text += output::styled("skip", output::Style::warning, color) + "   " +
                 output::escaped(fmt::format("{}: {}", obstacle.object, obstacle.reason)) + "\n       " +
-                output::escaped(obstacle.way) + "\n";
+                output::escaped(obstacle.way.text()) + "\n";
     }
     return text;
 }

@@ -111,9 +111,9 @@ std::string headline(Status const& status, PageOptions const& options)
     if (auto const unchecked = health::unchecked_in(status.findings);
         !unchecked.empty() && score.state == Severity::ok) {
         auto const logs = std::ranges::find(status.findings, std::optional(codes::Fact::logs), &Finding::missing);
-        text += wrapped(fmt::format("  not checked: {}{}", fmt::join(unchecked, ", "),
-                                    logs == status.findings.end() ? "" : " (" + output::escaped(logs->remedy) + ")"),
-                        options.layout.width, 2) +
+        text += escaped_and_wrapped(base::advice("  not checked: {}{}", fmt::join(unchecked, ", "),
+                                                 logs == status.findings.end() ? "" : " (" + logs->remedy + ")"),
+                                    options.layout.width, 2) +
                 "\n";
     }
     return text;

@@ -31,9 +31,9 @@ std::vector<std::string> command_lines(std::vector<procedure::Command> const& co
     return lines;
 }
 
-std::string stuck_text(procedure::Stuck const& stuck, std::vector<std::string> const& commands)
+base::Advice stuck_text(procedure::Stuck const& stuck, std::vector<std::string> const& commands)
 {
-    auto text = fmt::format("{}: {}\n{}\n", stuck.node, stuck.reason, stuck.remedy);
+    auto text = base::advice("{}: {}\n{}\n", stuck.node, stuck.reason, stuck.remedy);
     for (auto const& line : commands) {
         text += fmt::format("  {}\n", line);
     }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "recover/procedure.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -13,7 +14,7 @@ namespace rmqha::cmd {
 std::vector<std::string> command_lines(std::vector<procedure::Command> const& commands, runner::Runner const& runner);
 
 /// Why a person is needed and the remedy, followed by its command lines.
-std::string stuck_text(procedure::Stuck const& stuck, std::vector<std::string> const& commands = {});
+base::Advice stuck_text(procedure::Stuck const& stuck, std::vector<std::string> const& commands = {});
 nlohmann::ordered_json stuck_json(procedure::Stuck const& stuck);
 
 /// A line for each queue that the step costs messages.

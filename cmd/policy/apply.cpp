@@ -4,6 +4,7 @@
 #include "cmd/policy/comparison.hpp"
 #include "cmd/policy/losses.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
@@ -60,7 +61,7 @@ std::string rollback_path(Context& context, ApplyOptions const& options)
     return (base::state_home() / "policies" / fmt::format("before-{}.toml", name)).string();
 }
 
-std::string undo_hint(Context& context, std::string const& rollback)
+base::Advice undo_hint(Context& context, std::string const& rollback)
 {
     std::vector<std::string> words{"rmqha", "policy", "apply", rollback, "--prune", "--allow-unknown"};
     auto const cluster = context.configuration().cluster_flags();
@@ -95,11 +96,11 @@ void wait_for_queues(Context& context, session::Management& api, policy::Plan co
         context.console.progress(
             fmt::format("updated {} of {} queues", plan.queues.size() - left.size(), plan.queues.size()));
         if (!left.empty() && context.clock.now() + k_poll_pause >= api.deadline()) {
-            throw Error(
-                ExitCode::timeout,
-                fmt::format("{} of {} queues do not report the new policies yet, such as \"{}\"", left.size(),
-                            plan.queues.size(), left.front().queue.name),
-                "The policies are set. Check `rmqha policy explain QUEUE`, or allow more time with --deadline.");
+            throw Error(ExitCode::timeout,
+                        fmt::format("{} of {} queues do not report the new policies yet, such as \"{}\"", left.size(),
+                                    plan.queues.size(), left.front().queue.name),
+                        base::advice("The policies are set. Check `{}`, or allow more time with --deadline.",
+                                     base::command("rmqha policy explain QUEUE")));
         }
         if (!left.empty()) {
             context.clock.sleep_until(context.clock.now() + k_poll_pause, context.stop);
@@ -153,7 +154,8 @@ ExitStatus apply(Context& context, ApplyOptions const& options)
     }
     if (auto const obstacle = compared.rights.obstacle(policy::PolicyKind::policy);
         !obstacle.empty() && !context.dry_run()) {
-        throw Error(ExitCode::denied, obstacle, "Nothing was changed. `rmqha policy plan` shows what differs.");
+        throw Error(ExitCode::denied, obstacle,
+                    base::advice("Nothing was changed. `{}` shows what differs.", base::command("rmqha policy plan")));
     }
     auto const recompute = [&] { return consequences_of(context, api, compared.plan.changes, options.file.consent); };
     auto const act = [&] {

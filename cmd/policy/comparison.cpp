@@ -3,6 +3,7 @@
 #include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
 
+#include "base/advice.hpp"
 #include "config/configuration.hpp"
 #include "config/document.hpp"
 #include "output/json.hpp"
@@ -102,7 +103,8 @@ bool wants_unknown_keys(std::string const& text, policy::ReadOptions options)
 
 policy::DesiredState read_policy_file(Context& context, PolicyFileOptions const& options)
 {
-    auto const text = config::read_document(options.file, "Create one with `rmqha policy export`.");
+    auto const text = config::read_document(
+        options.file, base::advice("Create one with `{}`.", base::command("rmqha policy export")));
     auto const& vhost = context.settings().vhost;
     policy::ReadOptions const reading{.path = config::document_name(options.file),
                                       .default_vhost = vhost,

@@ -3,6 +3,7 @@
 #include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
 
+#include "base/advice.hpp"
 #include "management/request.hpp"
 #include "output/json.hpp"
 #include "policy/explanation.hpp"
@@ -30,8 +31,9 @@ policy::PolicyQueue get_queue(session::Management& api, std::string const& vhost
     auto queue = api.value(management::read_policy_queue(api.get(management::queue_path(vhost, name))), subject);
     if (!queue) {
         throw base::Error(ExitCode::no, subject + ": no such queue",
-                          "Choose the vhost with --vhost. Before RabbitMQ 4, the broker also reports a queue as "
-                          "missing while its node is down: see `rmqha monitor status`.");
+                          base::advice("Choose the vhost with --vhost. Before RabbitMQ 4, the broker also reports a "
+                                       "queue as missing while its node is down: see `{}`.",
+                                       base::command("rmqha monitor status")));
     }
     return *queue;
 }

@@ -4,6 +4,7 @@
 #include "cmd/policy/commands.hpp"
 #include "cmd/policy/losses.hpp"
 
+#include "base/advice.hpp"
 #include "base/json.hpp"
 #include "base/not_found.hpp"
 #include "base/shell.hpp"
@@ -107,9 +108,9 @@ void check_pattern(SetOptions const& options)
     if (equals != std::string::npos && policy::find_key(pattern.substr(0, equals)) != nullptr &&
         (options.is_patch() || (options.keys.empty() && options.definition.empty()))) {
         throw Error(ExitCode::usage, fmt::format(R"(expected PATTERN, got "{}")", pattern),
-                    fmt::format("To add this key to an existing policy: rmqha policy set {0} --add {1}\n"
-                                "To create the policy: rmqha policy set {0} PATTERN {1}",
-                                base::shell_word(options.name), base::shell_word(pattern)));
+                    base::advice("To add this key to an existing policy: {}\nTo create the policy: {}",
+                                 base::command("rmqha policy set {} --add {}", options.name, pattern),
+                                 base::command("rmqha policy set {} PATTERN {}", options.name, pattern)));
     }
 }
 
@@ -142,9 +143,9 @@ Policy wanted_policy(Context& context, SetOptions const& options, Policy wanted)
     if (!problems.empty()) {
         throw Error(ExitCode::usage, fmt::format("{}: {}", policy::title_of(wanted), fmt::join(problems, "; ")),
                     !wanted.definition.empty() ? (unknown ? k_unknown_key_hint : "")
-                    : options.dropped.empty()
-                        ? "Add keys such as max-length=1000."
-                        : "A policy needs a key. To remove it altogether, use `rmqha policy delete`.");
+                    : options.dropped.empty()  ? "Add keys such as max-length=1000."
+                                              : base::advice("A policy needs a key. To remove it altogether, use `{}`.",
+                                                             base::command("rmqha policy delete")));
     }
     if (!options.consent.allow_unknown && options.pattern) { // else the broker may read more patterns than we do
         policy::Pattern const readable(wanted.pattern);
@@ -282,7 +283,8 @@ ExitStatus set(Context& context, SetOptions const& options)
     auto const there = policy::get_policy(api, named);
     if (!there && !options.pattern) {
         throw Error(ExitCode::no, policy::title_of(named) + ": no such policy",
-                    "See `rmqha policy list`. To create it if it is missing, give its PATTERN, too.");
+                    base::advice("See `{}`. To create it if it is missing, give its PATTERN, too.",
+                                 base::command("rmqha policy list")));
     }
     if (options.doubtful_pattern && (!there || there->pattern != options.pattern) &&
         (there || policy::find_key(options.doubtful_pattern->word) != nullptr)) {
@@ -298,7 +300,8 @@ ExitStatus remove(Context& context, SetOptions const& options)
     session::Management api(context, policy::k_policy_time);
     auto const there = policy::get_policy(api, wanted);
     if (!there) {
-        throw base::NotFound(ExitCode::no, policy::title_of(wanted) + ": no such policy", "See `rmqha policy list`.");
+        throw base::NotFound(ExitCode::no, policy::title_of(wanted) + ": no such policy",
+                             base::advice("See `{}`.", base::command("rmqha policy list")));
     }
     policy::Change const change{.kind = ChangeKind::remove, .before = *there, .after = {}};
     return run_policy_change(context, api, change, options.consent, [&](PolicyConsequences const& consequences) {

@@ -4,6 +4,7 @@
 #include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
 
+#include "base/advice.hpp"
 #include "base/spelling.hpp"
 #include "output/json.hpp"
 
@@ -93,7 +94,8 @@ ExitCode show(Context& context, ShowOptions const& options)
                           fmt::format("{} \"{}\" in vhost \"{}\": no such policy",
                                       options.operators ? "operator policy" : "policy", options.name,
                                       context.settings().vhost),
-                          "See `rmqha policy list --all-vhosts`." + base::did_you_mean(options.name, names));
+                          base::advice("See `{}`.", base::command("rmqha policy list --all-vhosts")) +
+                              base::did_you_mean(options.name, names));
     }
     if (!context.wants_table()) {
         answer_json(context, policies);

@@ -6,6 +6,7 @@
 #include "cmd/publish/preview.hpp"
 #include "cmd/publish/report.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/random.hpp"
 #include "base/units.hpp"
@@ -106,10 +107,10 @@ std::optional<messaging::Checkpoint> open_checkpoint(PublishOptions const& optio
 }
 
 /// What to do about the messages that did not make it.
-std::string hint_for(PublishOptions const& options, messaging::FailedFile const* kept)
+base::Advice hint_for(PublishOptions const& options, messaging::FailedFile const* kept)
 {
     if (kept != nullptr) {
-        return fmt::format("Send them again with: rmqha publish --ndjson --file \"{}\"", kept->path());
+        return "Send them again with: " + base::command("rmqha publish --ndjson --file {}", kept->path());
     }
     return options.checkpoint && !options.failed ? "Run the same command again to resume at the first failed message. "
                                                    "To skip failed messages, add --failed FILE."

@@ -34,7 +34,7 @@ std::string open_items(topology::Account const& account)
 base::ExitCode explain_account(output::Console& console, topology::Account const& account, AccountWords const& words)
 {
     auto const messages = [](std::uint64_t count) { return base::counted(count, "message"); };
-    auto const report = [&](std::string const& which, std::string const& hint) {
+    auto const report = [&](std::string const& which, base::Advice const& hint) {
         console.error(fmt::format("not {}: {}", words.verb, which), hint);
     };
     if (account.remaining > 0 && !words.remaining_hint.empty()) {
@@ -72,7 +72,8 @@ base::ExitCode explain_scan(output::Console& console, transfer::Scan const& scan
                            {.source = topology::title_of(scan.facts().object()),
                             .verb = verb,
                             .unreadable = scan.unreadable_text(),
-                            .remaining_hint = "It stopped delivering. Check it with `rmqha queue status`."});
+                            .remaining_hint = base::advice("It stopped delivering. Check it with `{}`.",
+                                                           base::command("rmqha queue status"))});
 }
 
 } // namespace rmqha::cmd

@@ -27,7 +27,7 @@ struct AccountWords {
     std::string verb;         ///< "moved"
     std::string unreadable{}; ///< the messages of Account::unreadable, with their number
     /// What to do about Account::remaining; empty: the caller has explained those.
-    std::string remaining_hint = "Run the same command again.";
+    base::Advice remaining_hint = "Run the same command again.";
 };
 
 /// Explains each open item, but for the lost messages: whoever has saved or missed those reports them. Returns the

@@ -94,7 +94,7 @@ bool has_begun(std::vector<LoadReport> const& reports)
 }
 
 /// Returns whether the load has stopped at this queue.
-bool explain_stop(output::Console& console, LoadReport const& report, std::string_view again)
+bool explain_stop(output::Console& console, LoadReport const& report, base::Advice const& again)
 {
     auto const& transfer = report.transfer;
     auto const target = title_of(transfer.to.value());
@@ -109,14 +109,14 @@ bool explain_stop(output::Console& console, LoadReport const& report, std::strin
     }
     if (transfer.tally.ending == transfer::Ending::target_full) {
         console.error(fmt::format("{} is full; {} not loaded", target, rest),
-                      fmt::format("Make room or raise the limit, then {}.", again));
+                      base::advice("Make room or raise the limit, then {}.", again));
     } else {
         console.error(fmt::format("message {} could not be loaded into {}: {}; {} not loaded",
                                   base::format_count(report.messages - transfer.account.remaining + 1), target,
                                   transfer.tally.first_failure, rest),
-                      transfer.hazard_key.empty()
-                          ? fmt::format("Correct the target, then {}.", again)
-                          : fmt::format("Correct the target or add --accept {}, then {}.", transfer.hazard_key, again));
+                      transfer.hazard_key.empty() ? base::advice("Correct the target, then {}.", again)
+                                                  : base::advice("Correct the target or add --accept {}, then {}.",
+                                                                 transfer.hazard_key, again));
     }
     auto const beyond =
         transfer::rest_of(report.earlier + transfer.tally.done + transfer.account.remaining, report.messages);
@@ -201,21 +201,21 @@ void answer_loaded(Context& context, std::vector<LoadReport> const& reports)
                               })}}));
 }
 
-void note_how_to_resume(output::Console& console, std::vector<LoadReport> const& reports, std::string const& resume)
+void note_how_to_resume(output::Console& console, std::vector<LoadReport> const& reports, base::Advice const& resume)
 {
     if (has_begun(reports)) {
-        console.note(fmt::format("`{}` continues this load", resume));
+        console.note(base::advice("`{}` continues this load", resume));
     }
 }
 
 base::ExitCode explain_unloaded(output::Console& console, std::vector<LoadReport> const& reports,
-                                std::string const& resume)
+                                base::Advice const& resume)
 {
     for (auto const& report : reports) {
         auto const& transfer = report.transfer;
         warn_of_alterations(console, transfer);
         if (explain_stop(console, report,
-                         has_begun(reports) ? fmt::format("continue with `{}`", resume) : "run the command again")) {
+                         has_begun(reports) ? base::advice("continue with `{}`", resume) : "run the command again")) {
             break;
         }
         if (transfer.lost > std::uint64_t{0}) {

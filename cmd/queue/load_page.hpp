@@ -2,6 +2,7 @@
 
 #include "cmd/cli/command.hpp"
 
+#include "base/advice.hpp"
 #include "dump/section_load.hpp"
 
 #include <string>
@@ -18,9 +19,9 @@ void answer_loaded(Context& context, std::vector<dump::LoadReport> const& report
 
 /// For a load that an error has ended. `resume`: the command that continues it.
 void note_how_to_resume(output::Console& console, std::vector<dump::LoadReport> const& reports,
-                        std::string const& resume);
+                        base::Advice const& resume);
 /// Says which messages were altered or not loaded, and why; returns the exit code.
 base::ExitCode explain_unloaded(output::Console& console, std::vector<dump::LoadReport> const& reports,
-                                std::string const& resume);
+                                base::Advice const& resume);
 
 } // namespace rmqha::cmd

@@ -5,6 +5,7 @@
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/migrate_dialogue.hpp"
 
+#include "base/advice.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
 #include "migration/collect.hpp"
@@ -93,7 +94,8 @@ migration::Facts facts_for(session::Session& source, session::Session* target, M
     try {
         if (target != nullptr && !migration::get_target(*target, facts) && !options.plan) {
             throw base::Error(base::ExitCode::no, fmt::format("the target has no vhost \"{}\"", facts.target.vhost),
-                              "Create it, and give this user permissions in it: see `rmqha setup apply`.");
+                              base::advice("Create it, and give this user permissions in it: see `{}`.",
+                                           base::command("rmqha setup apply")));
         }
     } catch (base::Error const& error) {
         throw transfer::about_target(error, source, *target);
@@ -128,7 +130,8 @@ std::vector<std::string> choose(session::Session& source, queues::Choice const& 
         if (!std::ranges::contains(known, name)) {
             throw base::Error(
                 base::ExitCode::no, fmt::format(R"(queue "{}" in vhost "{}": no such queue)", name, facts.source.vhost),
-                "See `rmqha queue list`, or choose the vhost with --vhost." + base::did_you_mean(name, known));
+                base::advice("See `{}`, or choose the vhost with --vhost.", base::command("rmqha queue list")) +
+                    base::did_you_mean(name, known));
         }
     }
     return begun;

@@ -4,6 +4,7 @@
 #include "cmd/page/policy.hpp"
 #include "cmd/queue/move_page.hpp"
 
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "config/configuration.hpp"
@@ -92,7 +93,8 @@ void note_omissions(Context& context, PlannedMigration const& planned)
             context.console.error(
                 fmt::format("{} stays a classic queue, with {}: {}", one.name,
                             one.messages ? base::counted(*one.messages, "message") : "its messages", reason.text),
-                reason.remedy.empty() ? "Let its consumers empty it, or move them with `rmqha queue move`."
+                reason.remedy.empty() ? base::advice("Let its consumers empty it, or move them with `{}`.",
+                                                     base::command("rmqha queue move"))
                                       : reason.remedy);
         } else if (one.verdict == Verdict::stays_classic && !one.follows) {
             context.console.note(fmt::format("{} stays a classic queue: {}", one.name, one.reasons.front().text));

@@ -140,7 +140,7 @@ std::string reason_text(SharedReason const& shared, output::Layout layout)
     auto const title = wrapped(output::escaped(heading.text + ": " + some_of(shared.queues)), layout.width, 4);
     auto text = fmt::format("\n{}{}\n", output::styled(heading.text, heading.style, layout.color),
                             title.substr(title.find(':')));
-    text += paragraph(reason.text + (reason.remedy.empty() ? "" : ". " + reason.remedy), 2, layout.width);
+    text += paragraph(reason.text + (reason.remedy.empty() ? "" : ". " + reason.remedy.text()), 2, layout.width);
     if (!reason.clients.empty()) {
         text += paragraph("Clients: " + some_of(reason.clients), 2, layout.width);
     }

@@ -5,6 +5,7 @@
 #include "cmd/queue/account_page.hpp"
 #include "cmd/queue/reading.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "transfer/scan.hpp"
@@ -77,8 +78,9 @@ void explain_ending(output::Console& console, MoveReport const& report)
                              "If this is expected, add --accept unknown-target.");
     case transfer::Ending::worn_out:
         return console.error(fmt::format("stopped copying: {} is close to its delivery limit", source),
-                             "Each copy counts as a delivery, and the queue drops messages beyond its limit. Raise "
-                             "delivery-limit first, or use `rmqha queue move`.");
+                             base::advice("Each copy counts as a delivery, and the queue drops messages beyond its "
+                                          "limit. Raise delivery-limit first, or use `{}`.",
+                                          base::command("rmqha queue move")));
     case transfer::Ending::other_consumer:
         return console.error(fmt::format("{} delivers only to its single active consumer{}", source, rest),
                              "Stop its consumers, then run the same command again.");
@@ -88,9 +90,9 @@ void explain_ending(output::Console& console, MoveReport const& report)
 }
 
 /// The messages may have stayed for several reasons, and the error names only the first.
-std::string failure_hint(MoveReport const& report)
+base::Advice failure_hint(MoveReport const& report)
 {
-    std::vector<std::string> sentences;
+    std::vector<base::Advice> sentences;
     if (auto remedy = transfer::size_remedy(report.tally.first_failure); !remedy.empty()) {
         sentences.push_back(std::move(remedy));
     }
@@ -110,10 +112,11 @@ std::string failure_hint(MoveReport const& report)
                                      report.hazard_key));
     }
     if (!sentences.empty()) {
-        return fmt::format("{}", fmt::join(sentences, " "));
+        return base::joined(sentences, " ");
     }
-    return report.retry ? "See them with `rmqha queue inspect`. Name their origin with --origin-header, leave them out "
-                          "with --where, or send them to another queue with `rmqha queue move`."
+    return report.retry ? base::advice("See them with `{}`. Name their origin with --origin-header, leave them out "
+                                       "with --where, or send them to another queue with `{}`.",
+                                       base::command("rmqha queue inspect"), base::command("rmqha queue move"))
                         : "Correct the target, then run the same command again.";
 }
 
@@ -223,8 +226,8 @@ std::string preview_text(transfer::Move const& move, std::optional<transfer::Mat
 void warn_of_differences(output::Console& console, MoveReport const& report)
 {
     for (auto const& one : report.differences) {
-        auto const text = fmt::format("{}: {}{}{}", topology::title_of(one.object), one.text,
-                                      one.remedy.empty() ? "" : ". ", one.remedy);
+        auto const text = base::advice("{}: {}{}{}", topology::title_of(one.object), one.text,
+                                       one.remedy.empty() ? "" : ". ", one.remedy);
         one.impact == topology::Impact::note ? console.note(text) : console.warn(text);
     }
 }

@@ -7,6 +7,7 @@
 #include "cmd/cli/zones.hpp"
 #include "cmd/queue/commands.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
@@ -118,8 +119,8 @@ ExitStatus rebalance(Context& context, RebalanceOptions const& options)
                                  fmt::join(rebalancer.down(), ", ")));
     }
     if (!rebalancer.drained().empty()) {
-        console.warn(fmt::format("in maintenance mode, and left out: {}; rebalance again after rmqha cluster revive",
-                                 fmt::join(rebalancer.drained(), ", ")));
+        console.warn(base::advice("in maintenance mode, and left out: {}; rebalance again after {}",
+                                  fmt::join(rebalancer.drained(), ", "), base::command("rmqha cluster revive")));
     }
     if (!layout.unknown.empty()) {
         console.error("leaders are not spread over zones: " + layout.unknown_text(),
@@ -136,7 +137,8 @@ ExitStatus rebalance(Context& context, RebalanceOptions const& options)
             outcome = "partly balanced: not every zone has its share of the leaders";
         }
         if (is_skewed && rebalancer.transfers().empty()) {
-            console.note("no quorum queue has an online member where a leader is missing: see rmqha queue repair");
+            console.note("no quorum queue has an online member where a leader is missing: see " +
+                         base::command("rmqha queue repair"));
         }
         note_unmovable(console, after);
         answer_rebalance(context, {before, after, outcome, heading, after.of_node != before.of_node}, layout);

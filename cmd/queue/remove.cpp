@@ -5,6 +5,7 @@
 #include "cmd/queue/reading.hpp"
 #include "cmd/queue/remove_page.hpp"
 
+#include "base/advice.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "dump/saver.hpp"

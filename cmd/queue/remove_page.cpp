@@ -3,6 +3,7 @@
 #include "cmd/queue/account_page.hpp"
 #include "cmd/queue/reading.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/or_null.hpp"
@@ -132,11 +133,11 @@ base::ExitCode report_removal(Context& context, std::vector<RemovalOutcome> outc
                                     : " " + base::counted(one.doomed.messages.lower_bound(), "selected message"),
                                 one.account ? open_items(*one.account) : ""));
             } else if (one.unknown) {
-                console.error(fmt::format("{}: not known whether it was {}: {}", health::queue_label(one.doomed.queue),
-                                          options.done(), one.problem),
-                              fmt::format("Check `rmqha queue status` first: another {} would also remove messages "
-                                          "that have arrived since.",
-                                          options.verb()));
+                console.error(
+                    fmt::format("{}: not known whether it was {}: {}", health::queue_label(one.doomed.queue),
+                                options.done(), one.problem),
+                    base::advice("Check `{}` first: another {} would also remove messages that have arrived since.",
+                                 base::command("rmqha queue status"), options.verb()));
             } else {
                 console.error(
                     fmt::format("{}: not {}: {}", health::queue_label(one.doomed.queue), options.done(), one.problem),

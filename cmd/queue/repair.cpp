@@ -6,6 +6,7 @@
 #include "cmd/cli/zones.hpp"
 #include "cmd/queue/commands.hpp"
 
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
@@ -176,10 +177,9 @@ ExitStatus repair(Context& context, RepairOptions const& options)
         }
     }
     for (auto const& vhost : plan.other_vhosts) {
-        auto const text = with_context_option(
-            context,
-            fmt::format("vhost \"{}\" has queues to repair, too: rmqha queue repair --all --vhost {} --target {}",
-                        vhost, base::shell_word(vhost), options.target));
+        auto const text =
+            base::advice("vhost \"{}\" has queues to repair, too: {}", vhost,
+                         base::command("rmqha queue repair --all --vhost {} --target {}", vhost, options.target));
         context.settings().vhost_given || !context.settings().only_vhosts.empty() ? console.note(text)
                                                                                   : console.warn_incomplete(text);
     }

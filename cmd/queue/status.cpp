@@ -6,6 +6,7 @@
 #include "cmd/queue/details_page.hpp"
 #include "cmd/queue/wait.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "flow/balance_text.hpp"
 #include "flow/collect.hpp"
@@ -110,7 +111,7 @@ std::string page(Shown const& shown, output::Layout layout)
                                            output::escaped(finding.evidence)),
                                layout.width, 2);
         if (!finding.remedy.empty()) {
-            text += "\n" + wrapped("  " + output::escaped(finding.remedy), layout.width, 4);
+            text += "\n" + escaped_and_wrapped("  " + finding.remedy, layout.width, 4);
         }
     }
     return text + (findings.empty() ? "" : "\n");
@@ -168,7 +169,7 @@ void require_some(Context& context, std::vector<Listed> const& chosen)
         throw base::Error(
             base::ExitCode::no,
             fmt::format("no queue in vhost \"{}\" matches, or none that this user may see", context.settings().vhost),
-            "See `rmqha queue list`, or choose the vhost with --vhost.");
+            base::advice("See `{}`, or choose the vhost with --vhost.", base::command("rmqha queue list")));
     }
 }
 
@@ -267,7 +268,7 @@ queues::View view_with_flow(Context& context, StatusOptions const& options, flow
     for (auto const& gap : report->gaps) {
         if (gap.kind == flow::Gap::Kind::failed || !gap.remedy.empty() || !report->facts.unexamined.empty()) {
             context.console.note(
-                fmt::format("message flow: {}{}{}", gap.reason, gap.remedy.empty() ? "" : "; ", gap.remedy));
+                base::advice("message flow: {}{}{}", gap.reason, gap.remedy.empty() ? "" : "; ", gap.remedy));
         }
     }
     return view;

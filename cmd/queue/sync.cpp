@@ -2,6 +2,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/commands.hpp"
 
+#include "base/advice.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
@@ -33,7 +34,8 @@ void refuse_without_mirroring(session::Management& api)
     if (!api.get(management::path::k_deprecated_features, management::read_mirroring, "features")) {
         throw base::Error(base::ExitCode::data,
                           "queue sync: this broker has no mirrored queues; RabbitMQ 4 removed them",
-                          "Members of quorum queues and streams catch up on their own. See `rmqha queue status`.");
+                          base::advice("Members of quorum queues and streams catch up on their own. See `{}`.",
+                                       base::command("rmqha queue status")));
     }
 }
 
@@ -67,7 +69,7 @@ void synchronise(Context& context, session::Management& api, management::Queue c
         if (!mirrored(now)) {
             throw base::Error(base::ExitCode::unavailable,
                               fmt::format("{}: has no mirrors left", health::queue_label(queue)),
-                              "Bring their nodes back. See `rmqha monitor status`.");
+                              base::advice("Bring their nodes back. See `{}`.", base::command("rmqha monitor status")));
         }
         if (synchronised(now)) {
             context.console.clear_progress();
@@ -91,7 +93,9 @@ void synchronise(Context& context, session::Management& api, management::Queue c
             throw base::Error(base::ExitCode::timeout,
                               fmt::format("{}: the deadline passed; synchronisation continues on the broker",
                                           health::queue_label(queue)),
-                              "Check it with `rmqha queue status`, or stop it with `rmqha queue sync --cancel`.");
+                              base::advice("Check it with `{}`, or stop it with `{}`.",
+                                           base::command("rmqha queue status"),
+                                           base::command("rmqha queue sync --cancel")));
         }
         context.clock.sleep_until(context.clock.now() + k_sync_pause, context.stop);
     }
@@ -139,7 +143,8 @@ base::ExitCode sync(Context& context, SyncOptions const& options)
     for (auto const& one : chosen) {
         if (!mirrored(one.queue)) {
             throw base::Error(base::ExitCode::data, fmt::format("{} has no mirror", health::queue_label(one.queue)),
-                              one.queue.type == "classic" ? "Add mirrors by policy: see `rmqha policy set-ha --help`."
+                              one.queue.type == "classic" ? base::advice("Add mirrors by policy: see `{}`.",
+                                                                         base::command("rmqha policy set-ha --help"))
                                                           : "Its members catch up on their own.");
         }
     }

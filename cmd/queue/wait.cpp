@@ -1,5 +1,6 @@
 #include "cmd/queue/wait.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/or_null.hpp"
@@ -39,7 +40,8 @@ base::ExitCode wait_for_counts(Context& context, queues::Choice const& choice, s
         throw base::Error(base::ExitCode::timeout, "the deadline passed: " + awaited.obstacle,
                           consumers
                               ? "Allow more time with --deadline."
-                              : "Allow more time with --deadline. `rmqha queue why` shows why a queue does not drain.");
+                              : base::advice("Allow more time with --deadline. `{}` shows why a queue does not drain.",
+                                             base::command("rmqha queue why")));
     }
     return base::ExitCode::ok;
 }

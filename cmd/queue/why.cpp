@@ -4,7 +4,7 @@
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/why_page.hpp"
 
-#include "base/remedy.hpp"
+#include "base/advice.hpp"
 #include "health/snapshots.hpp"
 
 #include <nlohmann/json.hpp>
@@ -27,7 +27,7 @@ base::ExitCode explain_queue(Context& context, WhyOptions const& options)
         queues::get_queue_path(context, options.name, with_options(context.settings().thresholds, options.thresholds),
                                options.observe, options.no_logs ? health::LogSource{} : available_logs(context));
     auto explanation = queues::explanation_of(path);
-    explanation.next = base::as_typed(explanation.next, health::reach_of(context));
+    explanation.next = explanation.next.reaching(health::reach_of(context));
     answer(context, why_page(path, explanation, context.console.layout()), why_json(path, explanation));
     return explanation.verdict == flowing || explanation.verdict == idle ? base::ExitCode::ok
            : explanation.verdict == stopped                              ? base::ExitCode::no

@@ -23,7 +23,7 @@ namespace {
 using flow::rate_text;
 using queues::Explanation;
 using queues::QueuePath;
-using WhyLines = std::vector<std::string>;
+using WhyLines = std::vector<base::Advice>;
 
 bool has_rates(QueuePath const& path)
 {
@@ -86,7 +86,7 @@ WhyLines limit_lines(QueuePath const& path)
     }
     auto const& behavior = path.queue.behavior;
     auto const count = [](std::int64_t n) { return static_cast<std::uint64_t>(n); };
-    WhyLines parts;
+    std::vector<std::string> parts;
     if (behavior.max_length) {
         parts.push_back("max-length " + base::format_count(count(*behavior.max_length)));
     }
@@ -230,7 +230,7 @@ std::string section(std::string_view heading, WhyLines lines, output::Layout lay
     std::string text;
     for (auto const& line : lines) {
         text += fmt::format("{:<{}}{}\n", text.empty() ? heading : "", k_section_indent,
-                            wrapped(output::escaped(line), layout.width, k_section_indent + 2));
+                            escaped_and_wrapped(line, layout.width, k_section_indent + 2));
     }
     return text;
 }
@@ -257,10 +257,7 @@ std::string verdict_text(Explanation const& explanation, output::Layout layout)
     if (text.starts_with(title)) {
         text.replace(0, title.size(), output::styled(title, style, layout.color));
     }
-    if (!explanation.next.empty()) {
-        text += "\n" + wrapped("→ next: " + output::escaped(explanation.next), layout.width, 2);
-    }
-    return text + "\n";
+    return text + "\n" + next_step_lines(explanation.next, layout.width);
 }
 
 nlohmann::ordered_json consumers_json(QueuePath const& path)
@@ -294,7 +291,9 @@ std::string why_page(QueuePath const& path, Explanation const& explanation, outp
            section("Publishers", publisher_lines(path), layout) + section("Bindings", binding_lines(path), layout) +
            section("Limits", limit_lines(path), layout) + section("Consumers", consumer_lines(path), layout) +
            section("Links", link_lines(path), layout) +
-           (path.balance ? section("Balance", flow::balance_lines(*path.balance, queue), layout) : "") +
+           (path.balance
+                ? section("Balance", WhyLines(std::from_range, flow::balance_lines(*path.balance, queue)), layout)
+                : "") +
            section("Log", log_lines(path), layout) + section("Outlook", {outlook_text(path, explanation)}, layout) +
            "\n" + verdict_text(explanation, layout);
 }

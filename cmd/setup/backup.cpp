@@ -3,6 +3,7 @@
 #include "cmd/setup/applying.hpp"
 #include "cmd/setup/commands.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
@@ -65,7 +66,9 @@ std::vector<std::string> rotate(Context& context, std::filesystem::path const& n
 ExitCode backup(Context& context, BackupOptions const& options)
 {
     if (context.console.answers_to_terminal()) { // a cron job may share its options, and a complete backup does no harm
-        warn_of_unused_vhost(context, "a backup has all vhosts; for one, use `rmqha setup export --only-vhost`");
+        warn_of_unused_vhost(context, base::advice("a backup has all vhosts; for one, use `{}`",
+                                                   base::command("rmqha setup export --only-vhost"))
+                                          .text());
     }
     auto const folder = options.folder.empty() ? base::state_home() / "backups" : std::filesystem::path(options.folder);
     session::Management api(context, setup::k_setup_time);
@@ -102,7 +105,8 @@ void require_empty(setup::SetupComparison const& compared)
     });
     if (found != others.end()) {
         throw Error(ExitCode::usage, fmt::format("the cluster is not empty: {} is not in the backup", title_of(*found)),
-                    "Nothing was changed. To add the backup to a cluster in use: rmqha setup apply");
+                    "Nothing was changed. To add the backup to a cluster in use: " +
+                        base::command("rmqha setup apply"));
     }
 }
 
@@ -112,13 +116,13 @@ setup::ClusterState read_backup(Context& context, RestoreOptions const& options,
     auto const text = base::read_file(options.file, ExitCode::data);
     if (!text) {
         throw Error(ExitCode::data, fmt::format("{}: no such file", options.file),
-                    "Create one with `rmqha setup backup`.");
+                    base::advice("Create one with `{}`.", base::command("rmqha setup backup")));
     }
     auto const read = setup::parse_setup(
         *text, {.path = options.file, .checkpoint = [&context] { context.stop.throw_if_requested(); }});
     if (read.version.empty()) {
         throw Error(ExitCode::data, fmt::format("{}: not a backup, as it has no rabbitmq_version", options.file),
-                    "To apply other files: rmqha setup apply");
+                    "To apply other files: " + base::command("rmqha setup apply"));
     }
     if (setup::is_older(version, read.version)) {
         throw Error(

@@ -71,14 +71,15 @@ void require_within_scope(Context& context, ObjectOptions const& options, setup:
     require_within_fence(context, vhost);
     if (settings.vhost_given && vhost != settings.vhost && !options.all_vhosts &&
         (action == setup::Action::remove || !vhost.empty())) {
-        throw base::Error(base::ExitCode::usage,
-                          fmt::format(R"(vhost "{}" is given, but this changes {})", settings.vhost,
-                                      vhost.empty() ? "the whole cluster" : fmt::format(R"(vhost "{}")", vhost)),
-                          kind == setup::Kind::user
-                              ? fmt::format("To delete the user, add --all-vhosts. To take away only its access to "
-                                            "this vhost, use `rmqha setup delete permission {}`.",
-                                            base::shell_word(options.name))
-                              : "If that is what you mean, add --all-vhosts.");
+        throw base::Error(
+            base::ExitCode::usage,
+            fmt::format(R"(vhost "{}" is given, but this changes {})", settings.vhost,
+                        vhost.empty() ? "the whole cluster" : fmt::format(R"(vhost "{}")", vhost)),
+            kind == setup::Kind::user
+                ? base::advice(
+                      "To delete the user, add --all-vhosts. To take away only its access to this vhost, use `{}`.",
+                      base::command("rmqha setup delete permission {}", options.name))
+                : "If that is what you mean, add --all-vhosts.");
     }
 }
 
@@ -179,7 +180,7 @@ ExitStatus delete_limits(Context& context, ObjectOptions options)
     for (auto& one : selector.assignments) {
         if (!limits.contains(one.item) && !options.if_exists) {
             throw base::Error(base::ExitCode::no, fmt::format(R"(vhost "{}": no limit "{}")", options.name, one.key()),
-                              "See `rmqha setup list limits`.");
+                              base::advice("See `{}`.", base::command("rmqha setup list limits")));
         }
         one.text.clear();
     }
@@ -261,7 +262,8 @@ std::string keys_help(std::string const& word)
 {
     auto const* const kind = setup::find_kind(word);
     if (kind == nullptr) {
-        return "\"rmqha setup set KIND --help\" lists the keys of that kind.\n";
+        return base::advice("\"{}\" lists the keys of that kind.\n", base::command("rmqha setup set KIND --help"))
+            .text();
     }
     auto text = fmt::format("Keys of {}s:\n", kind->word);
     for (auto const& [key, help] : setup::assignable_keys(*kind)) {

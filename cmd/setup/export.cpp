@@ -5,6 +5,7 @@
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
@@ -85,7 +86,8 @@ setup::Exported exported_definitions(Context& context, ExportOptions const& opti
                                          title_of(*temporary.begin())));
     }
     if (!options.password_hashes && setup::remove_password_hashes(state.setup) && !options.no_passwords) {
-        context.console.note("leaving out the password hashes; for a backup, use `rmqha setup backup`");
+        context.console.note(base::advice("leaving out the password hashes; for a backup, use `{}`",
+                                          base::command("rmqha setup backup")));
     }
     bool const toml = options.file.empty() ? context.wants_table() : config::is_toml(options.file);
     return toml ? setup::to_toml(state.setup) : setup::to_definitions(state.setup, state.version);
@@ -116,8 +118,8 @@ void check_file(ExportOptions const& options)
     auto const file = base::shell_word(options.file);
     if (std::set<std::string>{".svg", ".png", ".pdf"}.contains(ending)) {
         throw base::Error(base::ExitCode::usage, options.file + ": an export is text, not a picture",
-                          fmt::format("Let Graphviz draw it: rmqha setup export --graph dot | dot -T{} > {}",
-                                      ending.substr(1), file));
+                          base::advice("Let Graphviz draw it: {} | dot -T{} > {}",
+                                       base::command("rmqha setup export --graph dot"), ending.substr(1), file));
     }
     if (options.graph.empty() && std::set<std::string>{".dot", ".gv", ".mmd", ".mermaid"}.contains(ending)) {
         throw base::Error(base::ExitCode::usage, options.file + ": the name is that of a graph",

@@ -98,7 +98,7 @@ void add_states(Context& context, session::Management& api, flow::Link::Kind kin
         links = flow::get_links(api, kind);
     } catch (base::Error const& error) {
         is_known = false;
-        context.console.warn(fmt::format("the states are not known: {}. {}", error.what(), error.hint()));
+        context.console.warn(base::advice("the states are not known: {}. {}", error.what(), error.hint()));
     }
     for (auto& entry : entries) {
         std::optional<flow::Link> worst;
@@ -203,14 +203,14 @@ std::vector<Entry> object_entries(Context& context, session::Management& api, se
 }
 
 /// Names and values are compared as they are, and that is not always what was meant.
-std::string next_step(setup::Selector const& selector)
+base::Advice next_step(setup::Selector const& selector)
 {
     if (selector.kind.kind == setup::Kind::queue && selector.name) {
-        return "; `rmqha queue list` takes a pattern";
+        return base::advice("; `{}` takes a pattern", base::command("rmqha queue list"));
     }
     return selector.kind.kind == setup::Kind::binding &&
                    std::ranges::count(selector.assignments, "routing_key", &setup::Assignment::key) > 0
-               ? "; to see where a key is routed: rmqha publish --dry-run -e EXCHANGE -r KEY"
+               ? "; to see where a key is routed: " + base::command("rmqha publish --dry-run -e EXCHANGE -r KEY")
                : "";
 }
 

@@ -4,6 +4,7 @@
 #include "cmd/cli/secret_files.hpp"
 #include "cmd/cli/unused_input.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/stop.hpp"
 #include "base/utf8.hpp"
@@ -28,7 +29,7 @@ using base::ExitCode;
 
 constexpr base::milliseconds k_password_time = std::chrono::minutes(1);
 
-std::string text_of(std::string const& path, char const* hint)
+std::string text_of(std::string const& path, base::Advice const& hint)
 {
     auto text = base::read_file(path, ExitCode::data);
     if (!text) {
@@ -170,7 +171,8 @@ setup::Setup read_setup(Context& context, SetupSource const& source, std::set<st
     setup::Setup all;
     for (auto const& path : source.files) {
         options.path = config::document_name(path);
-        auto const text = config::read_document(path, "Create one with `rmqha setup export`.");
+        auto const text =
+            config::read_document(path, base::advice("Create one with `{}`.", base::command("rmqha setup export")));
         auto state = setup::parse_setup(text, options);
         std::erase_if(unused, [&](std::string const& name) {
             return state.version.empty() && (text.contains("${" + name + "}") || text.contains("${" + name + ":"));
@@ -182,10 +184,9 @@ setup::Setup read_setup(Context& context, SetupSource const& source, std::set<st
         context.console.warn(note);
     }
     for (auto const& id : source.to_vhost ? setup::relocate(all, *source.to_vhost) : std::vector<setup::Identity>{}) {
-        context.console.warn(
-            fmt::format("leaving out {}: a copy would take messages from the same source; add one with "
-                        "URIs of its own with `rmqha setup set`",
-                        title_of(id)));
+        context.console.warn(base::advice(
+            "leaving out {}: a copy would take messages from the same source; add one with URIs of its own with `{}`",
+            title_of(id), base::command("rmqha setup set")));
     }
     find_passwords(context, all);
     return all;

@@ -2,6 +2,7 @@
 
 #include "cmd/cli/options.hpp"
 
+#include "base/advice.hpp"
 #include "output/table.hpp"
 #include "site/pair.hpp"
 
@@ -26,6 +27,6 @@ std::string pair_title(site::Pair& pair);
 output::Cell coverage_cell(std::string_view verdict);
 
 /// Wrapped text with a line end. Lines after the first are indented by `indent`.
-std::string site_paragraph(std::string const& text, output::Layout layout, std::size_t indent = 0);
+std::string site_paragraph(base::Advice const& text, output::Layout layout, std::size_t indent = 0);
 
 } // namespace rmqha::cmd

@@ -3,6 +3,7 @@
 #include "cmd/page/setup.hpp"
 #include "cmd/site/commands.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/or_null.hpp"
@@ -32,7 +33,7 @@ std::string note_with_remedy(site::QueueCoverage const& queue)
     std::vector<std::string> parts{
         queue.unlinked > 0 ? fmt::format("no copy of the {} already in it", base::counted(queue.unlinked, "message"))
                            : "",
-        queue.note, queue.remedy, queue.uses_extra_bcc ? "by extra_bcc" : ""};
+        queue.note, queue.remedy.text(), queue.uses_extra_bcc ? "by extra_bcc" : ""};
     if (is_unproved) {
         parts.emplace_back(queue.proof == site::Proof::none
                                ? "no traffic seen; check with site status once there is some"
@@ -168,7 +169,7 @@ std::string site_plan_page(site::Plan const& plan, std::vector<topology::Differe
     }
     for (auto const& obstacle : plan.obstacles) {
         page += "\n" +
-                site_paragraph(fmt::format("not possible: {}: {}. {}", obstacle.object, obstacle.reason, obstacle.way),
+                site_paragraph(base::advice("not possible: {}: {}. {}", obstacle.object, obstacle.reason, obstacle.way),
                                layout, 2);
     }
     return page + (plan.empty() && plan.obstacles.empty() ? "\nnothing to change\n" : "");

@@ -28,7 +28,7 @@ base::ExitCode run_site(Context& context, SiteRunOptions const& options)
         site::run_trimmer(pair, options.trim, [&](site::TrimEvent const& event) {
             auto const time = base::format_time(context.clock.wall());
             if (context.wants_table()) {
-                context.console.answer_line(time + "  " + event.text);
+                context.console.answer_line(time + " " + event.text.text());
             } else {
                 context.console.answer(output::to_text(
                     output::document({{"time", time}, {"event", event.kind}, {"text", event.text}}), false));

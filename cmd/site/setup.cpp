@@ -82,7 +82,7 @@ ExitCode report_uncopied(Context& context, site::Pair& pair)
     if (findings.size() > k_most_named) {
         context.console.error(
             fmt::format("messages of {} have no copy", base::counted(findings.size() - k_most_named, "more queue")),
-            fmt::format("`{}` names them.", pair.command("status")));
+            base::advice("`{}` names them.", pair.command("rmqha site status")));
     }
     return findings.empty() ? ExitCode::ok : ExitCode::partial;
 }
@@ -175,7 +175,7 @@ ExitStatus remove_pair(Context& context, site::PairNames const& names)
                    output::document({{"dry_run", context.dry_run()}, {"objects", changes.size()}, {"sites", members}}),
                    true));
         for (auto const& one : removal.left) {
-            context.console.warn(fmt::format("{}, so it stays until you delete it. {}", one.text, one.remedy));
+            context.console.warn(base::advice("{}, so it stays until you delete it. {}", one.text, one.remedy));
         }
         return is_complete && removal.left.empty() && !pair.failure(pair.standby()) ? ExitCode::ok : ExitCode::partial;
     };

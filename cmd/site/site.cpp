@@ -1,6 +1,7 @@
 #include "cmd/page/parts.hpp"
 #include "cmd/site/commands.hpp"
 
+#include "base/advice.hpp"
 #include "config/configuration.hpp"
 #include "output/text.hpp"
 
@@ -18,15 +19,16 @@ site::PairNames const& checked(Context& context, site::PairNames const& names)
 {
     if (names.active.empty() || names.standby.empty() || names.active == names.standby) {
         throw base::Error(base::ExitCode::usage, "--active and --standby must name two different contexts",
-                          "`rmqha context list` shows them.");
+                          base::advice("`{}` shows them.", base::command("rmqha context list")));
     }
     if (context.configuration().nodes_given()) {
         throw base::Error(base::ExitCode::usage, "--node and --uri do not apply to two sites",
                           "Put the nodes into the contexts of the sites.");
     }
     if (context.configuration().flags().contains("vhost")) {
-        throw base::Error(base::ExitCode::usage, "--vhost does not apply to two sites",
-                          "Choose their vhosts with `rmqha site setup --vhosts PATTERN`.");
+        throw base::Error(
+            base::ExitCode::usage, "--vhost does not apply to two sites",
+            base::advice("Choose their vhosts with `{}`.", base::command("rmqha site setup --vhosts PATTERN")));
     }
     return names;
 }
@@ -43,9 +45,9 @@ output::Cell coverage_cell(std::string_view verdict)
                                                     : output::Style::warning};
 }
 
-std::string site_paragraph(std::string const& text, output::Layout layout, std::size_t indent)
+std::string site_paragraph(base::Advice const& text, output::Layout layout, std::size_t indent)
 {
-    return wrapped(output::escaped(text), layout.width, indent) + "\n";
+    return escaped_and_wrapped(text, layout.width, indent) + "\n";
 }
 
 void add_site(Command root)

@@ -2,6 +2,7 @@
 #include "cmd/cli/procedures.hpp"
 #include "cmd/site/commands.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/or_null.hpp"
@@ -121,7 +122,7 @@ std::string outcome_text(site::Pair& pair, site::Outcome const& outcome)
                             base::counted(outcome.moved, "message"));
     if (pair.record().phase == site::Phase::promoted) {
         return text + fmt::format("There is no standby now. Keep clients away from {}, and when it is back, run: {}",
-                                  standby, pair.command("rejoin"));
+                                  standby, pair.command("rmqha site rejoin").text());
     }
     text += standby + " is the standby";
     return text + (outcome.set_aside == 0 ? "."
@@ -142,7 +143,7 @@ void require_delivered(site::Pair& pair, site::Outcome const& outcome)
         throw base::Error(ExitCode::partial,
                           fmt::format("{} never had {} of the lost site; see the queues {}QUEUE", pair.active().title(),
                                       base::counted(outcome.undelivered, "message"), site::k_undelivered_prefix),
-                          fmt::format("To deliver them, run `{}`.", pair.command("rejoin --deliver")));
+                          base::advice("To deliver them, run `{}`.", pair.command("rmqha site rejoin --deliver")));
     }
 }
 

@@ -170,15 +170,16 @@ bool power_on(Cluster& cluster, Set nodes)
 /// The command lines that a remedy offers, in its order.
 std::vector<Request> offers_in(recover::Stuck const& stuck, Request const& request, Set can_start)
 {
+    auto const remedy = stuck.remedy.text();
     std::vector<Request> offers;
-    bool const needs_member = says(stuck.remedy, " first. Otherwise") || says(stuck.remedy, " first, and try");
+    bool const needs_member = says(remedy, " first. Otherwise") || says(remedy, " first, and try");
     if (needs_member && (nodes_in(stuck.reason).bits & can_start.bits) != 0) {
         offers.push_back({.cluster = true});
     }
-    for (auto const arguments : phrases_after(stuck.remedy, "rmqha failover recover ", "\n")) {
+    for (auto const arguments : phrases_after(remedy, "rmqha failover recover ", "\n")) {
         offers.push_back(request_in(arguments));
     }
-    if (says(stuck.remedy, " to --lost")) {
+    if (says(remedy, " to --lost")) {
         offers.emplace_back(request).lost.bits |= nodes_in(stuck.node).bits;
     }
     return offers;
@@ -188,16 +189,17 @@ std::vector<Request> offers_in(recover::Stuck const& stuck, Request const& reque
 /// offer.
 void follow(Simulation& state, recover::Stuck const& stuck)
 {
+    auto const remedy = stuck.remedy.text();
     auto& cluster = state.cluster;
-    if (power_on(cluster, nodes_in(stuck.node + stuck.reason + stuck.remedy))) {
+    if (power_on(cluster, nodes_in(stuck.node + stuck.reason + remedy))) {
         return;
     }
     auto const before = cluster;
-    if (says(stuck.remedy, "in the firewall")) {
+    if (says(remedy, "in the firewall")) {
         open_firewalls(cluster);
         return;
     }
-    if (says(stuck.remedy, "give up its data")) {
+    if (says(remedy, "give up its data")) {
         cluster.condemned.bits |= nodes_in(stuck.node).bits;
     }
     auto const keeps = nodes_where([&](unsigned i) { return cluster.is_sound(i) && !cluster.condemned.has(i); });
@@ -205,7 +207,7 @@ void follow(Simulation& state, recover::Stuck const& stuck)
         state.request = {.cluster = true};
         return;
     }
-    for (auto const phrase : phrases_after(stuck.remedy, "top ", ",.:")) { // "Stop it.", "stop rabbit@a and rabbit@b,"
+    for (auto const phrase : phrases_after(remedy, "top ", ",.:")) { // "Stop it.", "stop rabbit@a and rabbit@b,"
         auto nodes = nodes_in(phrase.starts_with("it") ? stuck.node + stuck.reason : std::string(phrase));
         nodes.bits &= nodes_where([&](unsigned i) { return !keeps.has(i); }).bits;
         for (auto const& name : names_of(nodes)) {
@@ -224,7 +226,7 @@ void follow(Simulation& state, recover::Stuck const& stuck)
         }
     }
     if (cluster == before) {
-        throw Violation("5: no way on from: " + stuck.remedy);
+        throw Violation("5: no way on from: " + stuck.remedy.text());
     }
 }
 

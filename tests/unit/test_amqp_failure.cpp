@@ -103,16 +103,16 @@ TEST_CASE("refusals of a login or a vhost say what to check")
 {
     auto const login = amqp::failure_of_close(false, 403, "ACCESS_REFUSED - Login was refused");
     CHECK_THAT(login.what(), Catch::StartsWith("login refused: "));
-    CHECK_THAT(login.hint(), Catch::Contains("--password-file"));
-    CHECK_THAT(amqp::failure_of_close(false, 530, "NOT_ALLOWED - vhost x not found").hint(),
+    CHECK_THAT(login.hint().text(), Catch::Contains("--password-file"));
+    CHECK_THAT(amqp::failure_of_close(false, 530, "NOT_ALLOWED - vhost x not found").hint().text(),
                Catch::Contains("--vhost"));
     auto const external = amqp::failure_of_close(
         false, 403, "ACCESS_REFUSED - Login was refused using authentication mechanism EXTERNAL");
-    CHECK_THAT(external.hint(), Catch::Contains("certificate"));
-    CHECK_THAT(amqp::failure_of_close(false, 320, "CONNECTION_FORCED - vhost 'x' is deleted").hint(),
+    CHECK_THAT(external.hint().text(), Catch::Contains("certificate"));
+    CHECK_THAT(amqp::failure_of_close(false, 320, "CONNECTION_FORCED - vhost 'x' is deleted").hint().text(),
                Catch::Contains("deleted during the connection"));
     for (auto const* const limit : {"connection limit (1) is reached", "number of channels opened for user 'u' has"}) {
-        CHECK_THAT(amqp::failure_of_close(false, 530, limit).hint(), Catch::Contains("raise the limit"));
+        CHECK_THAT(amqp::failure_of_close(false, 530, limit).hint().text(), Catch::Contains("raise the limit"));
     }
 }
 
@@ -142,7 +142,7 @@ TEST_CASE("each kind of failure ends the program with its own exit code, and all
 TEST_CASE("what a stream refuses, and what another queue refuses of a stream's, has a hint with the option")
 {
     auto const hint = [](bool on_channel, std::uint16_t code, std::string const& text) {
-        return amqp::failure_of_close(on_channel, code, text).hint();
+        return amqp::failure_of_close(on_channel, code, text).hint().text();
     };
     CHECK_THAT(hint(true, 406, "PRECONDITION_FAILED - invalid arg 'x-stream-offset' for queue 'q' in vhost '/'"),
                Catch::Contains("omit --offset"));

@@ -106,7 +106,7 @@ TEST_CASE("a certificate that no known authority signed, or only itself, is not 
     CHECK(unknown.kind() == FailureKind::tls);
     CHECK(unknown.code() == base::ExitCode::protocol);
     CHECK_THAT(unknown.what(), Catch::Contains("not trusted"));
-    CHECK_THAT(unknown.hint(), Catch::Contains("--cacert"));
+    CHECK_THAT(unknown.hint().text(), Catch::Contains("--cacert"));
     Certificate const itself({.name = "node", .alternative = "DNS:node.example"});
     auto const self_signed = world.refuses(itself, {.cacert = world.cacert});
     CHECK(self_signed.kind() == FailureKind::tls);
@@ -119,7 +119,7 @@ TEST_CASE("a certificate for another name is refused, unless that name is asked 
     auto const other = world.refuses(world.named, {.cacert = world.cacert}, "other.example");
     CHECK(other.kind() == FailureKind::tls);
     CHECK(other.what() == std::string("the server's certificate is not for \"other.example\""));
-    CHECK_THAT(other.hint(), Catch::Contains("--server-name"));
+    CHECK_THAT(other.hint().text(), Catch::Contains("--server-name"));
     CHECK_NOTHROW(world.connect(world.named, {.cacert = world.cacert, .server_name = "node.example"}, "other.example"));
     auto const wrong = world.refuses(world.named, {.cacert = world.cacert, .server_name = "other.example"});
     CHECK_THAT(wrong.what(), Catch::Contains("not for \"other.example\""));
@@ -163,7 +163,7 @@ TEST_CASE("a certificate of tomorrow points to a wrong clock")
         {.name = "node", .alternative = "DNS:node.example", .by = &world.authority, .days_left = 10, .days_old = -1});
     auto const failure = world.refuses(early, {.cacert = world.cacert});
     CHECK(failure.what() == std::string("the server's certificate is not valid yet"));
-    CHECK_THAT(failure.hint(), Catch::Contains("clock"));
+    CHECK_THAT(failure.hint().text(), Catch::Contains("clock"));
 }
 
 TEST_CASE("a server that knows only old TLS is told so")

@@ -38,7 +38,7 @@ TEST_CASE("weak or default passwords are critical, and never shown")
     REQUIRE(findings.size() == 1);
     CHECK(findings.front().severity == Severity::critical);
     CHECK(findings.front().objects == std::vector<std::string>{R"(user "eve")"});
-    CHECK_THAT(findings.front().evidence + findings.front().remedy, !Catch::Contains("guest"));
+    CHECK_THAT(findings.front().evidence + findings.front().remedy.text(), !Catch::Contains("guest"));
     CHECK(verdict(facts_with({"shop", {}, k_sha256_shop, k_sha256}), code) == Severity::critical);
     CHECK(verdict(facts_with({"shops", {}, k_sha256_shop, k_sha256}), code) == Severity::ok);
     CHECK(verdict(facts_with({"eve", {}, "", k_sha256}), code) == Severity::ok); // no login by password

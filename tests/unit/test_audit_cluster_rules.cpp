@@ -42,9 +42,10 @@ TEST_CASE("partition handling: ignore is critical, what is not told is SKIPPED, 
     REQUIRE(findings.size() == 1);
     CHECK(findings.front().severity == Severity::critical);
     CHECK(findings.front().objects == std::vector<std::string>{"r2.json"});
-    CHECK_THAT(findings.front().remedy, Catch::StartsWith("set cluster_partition_handling = pause_minority"));
+    CHECK_THAT(findings.front().remedy.text(), Catch::StartsWith("set cluster_partition_handling = pause_minority"));
     facts.members = std::size_t{2}; // with pause_minority the loss of one would pause the other
-    CHECK_THAT(judged(facts, "AUDIT-PARTITION-IGNORE").front().remedy, Catch::StartsWith("add a third node first"));
+    CHECK_THAT(judged(facts, "AUDIT-PARTITION-IGNORE").front().remedy.text(),
+               Catch::StartsWith("add a third node first"));
     facts.environments.back().partition_handling = "autoheal";
     CHECK(verdict(facts, "AUDIT-PARTITION-IGNORE") == Severity::ok);
 
@@ -68,7 +69,7 @@ TEST_CASE("a memory limit near all of the machine's memory is none")
     facts.environments.front().memory_watermark = watermark;
     CHECK(verdict(facts, "AUDIT-MEMORY-LIMIT") == severity);
     for (auto const& finding : judged(facts, "AUDIT-MEMORY-LIMIT")) { // else it would block publishers
-        CHECK_THAT(finding.remedy, Catch::Contains("if the node uses less than that: rabbitmqctl"));
+        CHECK_THAT(finding.remedy.text(), Catch::Contains("if the node uses less than that: rabbitmqctl"));
     }
     facts.environments.front().memory_watermark.reset(); // absolute
     CHECK(verdict(facts, "AUDIT-MEMORY-LIMIT") == Severity::ok);
@@ -84,7 +85,7 @@ TEST_CASE("a disk limit no higher than the default is none, and one not told is 
     REQUIRE(findings.size() == 1);
     CHECK(findings.front().objects == std::vector<std::string>{"r2@h2"});
     CHECK_THAT(findings.front().evidence, Catch::StartsWith("disk_free_limit is 47.7 MiB"));
-    CHECK_THAT(findings.front().remedy, Catch::StartsWith("if free disk space exceeds the machine's memory, "));
+    CHECK_THAT(findings.front().remedy.text(), Catch::StartsWith("if free disk space exceeds the machine's memory, "));
     facts.snapshot.nodes[1].disk_limit = 50'000'001;
     CHECK(verdict(facts, "AUDIT-DISK-LIMIT") == Severity::ok);
     facts.snapshot.nodes[1].disk_limit.reset();

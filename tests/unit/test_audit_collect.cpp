@@ -103,7 +103,7 @@ TEST_CASE("with statistics disabled nothing is known of clients, however short t
         REQUIRE(found != findings.end());
         CHECK(found->severity == audit::Severity::unknown);
         CHECK_THAT(found->evidence, Catch::Contains("statistics are disabled"));
-        CHECK_THAT(found->remedy, Catch::StartsWith("set management_agent.disable_metrics_collector = false"));
+        CHECK_THAT(found->remedy.text(), Catch::StartsWith("set management_agent.disable_metrics_collector = false"));
     }
 }
 

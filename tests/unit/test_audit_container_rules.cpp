@@ -26,7 +26,8 @@ TEST_CASE("a container without a host name is told to keep the one that its data
     CHECK(verdict(facts, "AUDIT-CONTAINER-HOST-NAME") == Severity::ok);
     container.random_host_name = "0123456789ab";
     CHECK(verdict(facts, "AUDIT-CONTAINER-HOST-NAME") == Severity::warning);
-    CHECK_THAT(judged(facts, "AUDIT-CONTAINER-HOST-NAME").front().remedy, Catch::Contains("hostname: 0123456789ab"));
+    CHECK_THAT(judged(facts, "AUDIT-CONTAINER-HOST-NAME").front().remedy.text(),
+               Catch::Contains("hostname: 0123456789ab"));
 }
 
 TEST_CASE("a container's data must survive it")
@@ -51,7 +52,7 @@ TEST_CASE("the memory watermark must be below the container's limit")
     CHECK(verdict(facts, "AUDIT-CONTAINER-MEMORY") == Severity::warning);
     node.memory_limit = 512U << 20U;
     container.memory_limit = 512U << 20U;
-    CHECK_THAT(judged(facts, "AUDIT-CONTAINER-MEMORY").front().remedy, Catch::Contains("= 307MiB"));
+    CHECK_THAT(judged(facts, "AUDIT-CONTAINER-MEMORY").front().remedy.text(), Catch::Contains("= 307MiB"));
     node.memory_limit.reset();
     CHECK(verdict(facts, "AUDIT-CONTAINER-MEMORY") == Severity::unknown);
 }

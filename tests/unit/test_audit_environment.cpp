@@ -39,5 +39,5 @@ TEST_CASE("what is no environment is refused with how to make one")
     auto const error = test::error_of([&, text = text] { audit::parse_environment(text, "env"); });
     CHECK(error.what() == std::string(reason));
     CHECK(error.code() == base::ExitCode::data);
-    CHECK_THAT(error.hint(), Catch::Contains("--formatter json"));
+    CHECK_THAT(error.hint().text(), Catch::Contains("--formatter json"));
 }

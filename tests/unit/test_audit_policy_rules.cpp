@@ -53,11 +53,11 @@ TEST_CASE("what is to be done about mirrors leaves all else of a policy as it is
           "rmqha policy set --operator --vhost shop ha '.*' --priority 7 --apply-to queues --definition "
           R"('{"ha-mode":"exactly","ha-params":2,"max-length":10}')");
     facts.mirroring = false;
-    CHECK_THAT(judged(facts, "AUDIT-MIRRORING-REMOVED").front().remedy,
+    CHECK_THAT(judged(facts, "AUDIT-MIRRORING-REMOVED").front().remedy.text(),
                Catch::EndsWith("then: rmqha policy set --operator --vhost shop ha '.*' --priority 7 --apply-to queues "
                                R"(--definition '{"max-length":10}')"));
     std::get<0>(facts.policies).front().definition.erase("max-length");
-    CHECK_THAT(judged(facts, "AUDIT-MIRRORING-REMOVED").front().remedy,
+    CHECK_THAT(judged(facts, "AUDIT-MIRRORING-REMOVED").front().remedy.text(),
                Catch::EndsWith("then: rmqha policy delete --operator --vhost shop ha"));
 }
 
@@ -69,7 +69,7 @@ TEST_CASE("mirroring policies are critical where nothing is mirrored, and only t
     auto const findings = judged(facts, "AUDIT-MIRRORING-REMOVED");
     REQUIRE(findings.size() == 1);
     CHECK(findings.front().severity == Severity::critical);
-    CHECK_THAT(findings.front().remedy, Catch::EndsWith("rmqha policy delete ha"));
+    CHECK_THAT(findings.front().remedy.text(), Catch::EndsWith("rmqha policy delete ha"));
     facts.members = std::size_t{5};
     CHECK(verdict(facts, "AUDIT-HA-ALL") == Severity::ok);
     facts.policies = std::vector{audited_policy("limits", {{"max-length", "10"}})};
@@ -88,7 +88,7 @@ TEST_CASE("keys that the matched queues do not take keep a policy from applying 
     auto const findings = judged(facts, "AUDIT-POLICY-KEYS");
     REQUIRE(findings.size() == 1);
     CHECK(findings.front().evidence == "has no effect on 2 queues of type quorum: they do not support ha-mode");
-    CHECK_THAT(findings.front().remedy,
+    CHECK_THAT(findings.front().remedy.text(),
                Catch::EndsWith("rmqha policy explain bills") || Catch::EndsWith("rmqha policy explain orders"));
 }
 

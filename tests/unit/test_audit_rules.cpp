@@ -156,6 +156,7 @@ TEST_CASE("rules are left out by their code, and an unknown code is refused with
     CHECK(audit::findings_of(facts, some).empty());
     auto const error = test::error_of([] { audit::rules_without({"AUDIT-NODES-EVN"}); });
     CHECK(error.code() == base::ExitCode::usage);
-    CHECK_THAT(error.hint(), Catch::Contains("\"AUDIT-NODES-EVEN\""));
-    CHECK_THAT(test::error_of([] { audit::rules_without({"NODE-DOWN"}); }).hint(), Catch::Contains("rmqha-monitor(1)"));
+    CHECK_THAT(error.hint().text(), Catch::Contains("\"AUDIT-NODES-EVEN\""));
+    CHECK_THAT(test::error_of([] { audit::rules_without({"NODE-DOWN"}); }).hint().text(),
+               Catch::Contains("rmqha-monitor(1)"));
 }

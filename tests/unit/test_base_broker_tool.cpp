@@ -1,5 +1,5 @@
+#include "base/advice.hpp"
 #include "base/broker_tool.hpp"
-#include "base/remedy.hpp"
 #include "support/catch.hpp"
 
 using namespace rmqha;
@@ -28,6 +28,6 @@ TEST_CASE("a remedy with such a name is run as the broker's user, except on a lo
     CHECK(base::tool_line({"rabbitmqctl", "purge_queue"}, {"a b"}) == "rabbitmqctl purge_queue 'a b'");
     auto const line = base::tool_line({"rabbitmqctl", "purge_queue"}, {"a$b"});
     CHECK(line == "sudo -u rabbitmq rabbitmqctl purge_queue 'a$b'");
-    CHECK(base::as_typed("run " + line, {.local = "c"}) ==
+    CHECK(("run " + line).reaching({.local = "c"}).text() ==
           "run rmqha cluster ctl --name c -- rabbitmqctl purge_queue 'a$b'");
 }

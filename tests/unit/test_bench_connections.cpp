@@ -170,5 +170,5 @@ TEST_CASE("what connections must be like can be asserted")
     CHECK(broken("lost<5") == "lost<5: 5");
     auto const error = test::error_of([&] { broken("confirm.p99<10ms"); });
     CHECK(error.code() == base::ExitCode::usage);
-    CHECK_THAT(error.hint(), Catch::StartsWith("Use p50, p99, max, open, opened"));
+    CHECK_THAT(error.hint().text(), Catch::StartsWith("Use p50, p99, max, open, opened"));
 }

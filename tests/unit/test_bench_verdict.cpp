@@ -84,7 +84,7 @@ TEST_CASE("assertions that say nothing are refused in words", "[bench]")
     auto const why = [](std::string const& text) {
         auto const error = error_of([&] { bench::parse_assertion(text); });
         CHECK(error.code() == base::ExitCode::usage);
-        return error.what() + std::string(" / ") + error.hint();
+        return error.what() + std::string(" / ") + error.hint().text();
     };
     using Catch::Matchers::EndsWith;
     using Catch::Matchers::StartsWith;

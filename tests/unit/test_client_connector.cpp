@@ -172,7 +172,7 @@ TEST_CASE("a login that a node refuses and none takes is tried once at each, and
     auto const error = error_of([&] { world.connector().connect(base::k_never); });
     CHECK(error.code() == base::ExitCode::denied);
     CHECK_THAT(error.what(), Catch::Contains("a:1 connection refused") && Catch::Contains("b:2 login refused"));
-    CHECK_THAT(error.hint(), Catch::Contains("--password-file"));
+    CHECK_THAT(error.hint().text(), Catch::Contains("--password-file"));
     CHECK(world.clock.pauses().empty());
     std::ranges::sort(world.dialled);
     CHECK(world.dialled == std::vector<std::string>{"a", "b", "c"});

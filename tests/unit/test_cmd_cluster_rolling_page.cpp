@@ -8,9 +8,10 @@ using Catch::Contains;
 TEST_CASE("a rolling restart that cannot go on speaks of further nodes only if it has restarted one")
 {
     cmd::RollingReport report{.nodes = 3, .stuck = procedure::Stuck{"r1@h1", "the cluster cannot spare it", ""}};
-    CHECK_THAT(cmd::rolling_page(report, {}),
+    CHECK_THAT(cmd::rolling_page(report, {}).text(),
                Contains("This run finished no node; the other nodes were not stopped.") && !Contains("further"));
 
     report.restarted = {"r2@h2"};
-    CHECK_THAT(cmd::rolling_page(report, {}), Contains("No further node was stopped; this run restarted 1 node."));
+    CHECK_THAT(cmd::rolling_page(report, {}).text(),
+               Contains("No further node was stopped; this run restarted 1 node."));
 }

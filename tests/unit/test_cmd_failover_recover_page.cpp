@@ -41,7 +41,7 @@ cmd::RecoveryReport foreseen_recovery(recover::Facts const& facts)
 TEST_CASE("a dry run has each step with why, what is lost, and the commands to type", "[recover]")
 {
     auto const facts = with_other_cookie();
-    CHECK(cmd::recovery_page(foreseen_recovery(facts)) == R"(Planned steps, as far as known:
+    CHECK(cmd::recovery_page(foreseen_recovery(facts)).text() == R"(Planned steps, as far as known:
 
 1. cookie rabbit@b: different Erlang cookie from rabbit@a
    lost: the current Erlang cookie of rabbit@b
@@ -66,10 +66,12 @@ TEST_CASE("a dry run does not call a node well that would be waited for", "[reco
     facts.node(test::k_b).process = runner::ProcessState::running;
     facts.node(test::k_b).life.state = recover::Life::State::boots;
     auto const report = foreseen_recovery(facts);
-    CHECK(cmd::recovery_page(report) ==
+    CHECK(cmd::recovery_page(report).text() ==
           "would wait: rabbit@b is starting\n\nrabbit@b needs nothing else, if these waits end\n");
     facts.orchestrator.gap = "forbidden";
-    CHECK(cmd::recovery_page(foreseen_recovery(facts)).ends_with("needs nothing else, if Kubernetes runs its pods\n"));
+    CHECK(cmd::recovery_page(foreseen_recovery(facts))
+              .text()
+              .ends_with("needs nothing else, if Kubernetes runs its pods\n"));
     CHECK(cmd::recovery_json(report).at("waits").at(0) == "rabbit@b is starting");
 }
 
@@ -79,16 +81,16 @@ TEST_CASE("a recovery ends with whether all is well, or what a person has to do 
     auto report = foreseen_recovery(facts);
     report.dry_run = false;
     report.entries.back().problem = "rabbitmq-queues ended with 69";
-    auto const page = cmd::recovery_page(report);
+    auto const page = cmd::recovery_page(report).text();
     CHECK_THAT(page, Catch::StartsWith("1. cookie rabbit@b: "));
     CHECK_THAT(page, Catch::EndsWith("   failed: rabbitmq-queues ended with 69\n\nrabbit@b has recovered\n"));
 
     report.entries.clear();
-    CHECK(cmd::recovery_page(report) == "rabbit@b is healthy: nothing to do\n");
+    CHECK(cmd::recovery_page(report).text() == "rabbit@b is healthy: nothing to do\n");
     report.stuck = {test::k_b, "the disk is full", "Make room, and try again."};
-    CHECK(cmd::recovery_page(report) == "rabbit@b: the disk is full\nMake room, and try again.\n");
+    CHECK(cmd::recovery_page(report).text() == "rabbit@b: the disk is full\nMake room, and try again.\n");
     report.remedy = {"df -h"};
-    CHECK(cmd::recovery_page(report) == "rabbit@b: the disk is full\nMake room, and try again.\n  df -h\n");
+    CHECK(cmd::recovery_page(report).text() == "rabbit@b: the disk is full\nMake room, and try again.\n  df -h\n");
     CHECK(cmd::recovery_json(report).at("problem").at("commands") == nlohmann::json{"df -h"});
 }
 
@@ -129,7 +131,7 @@ TEST_CASE("the end of a recovery claims no more than was compared, and counts ea
     auto const page = [&] {
         cmd::RecoveryReport report{.what = test::k_b, .dry_run = false, .entries = {}, .stuck = {}, .facts = {}};
         report.comparison = comparison;
-        return cmd::recovery_page(report);
+        return cmd::recovery_page(report).text();
     };
     CHECK_THAT(page(), Contains("no loss found"));
     comparison.gaps = {"length not known"};

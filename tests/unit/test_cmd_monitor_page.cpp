@@ -172,14 +172,15 @@ TEST_CASE("the JSON has all findings and what it takes to add up the score again
 
 TEST_CASE("wrapping keeps a command on one line, and breaks the sentence around it")
 {
-    std::string const command = GENERATE("rmqha queue delete --vhost shop 'old orders; or not' --save FILE",
-                                         "`rmqha queue retry --vhost shop orders.dlq`",
-                                         "sudo -u rabbitmq rabbitmqctl -n rabbit@a restart_vhost -p shop");
+    auto const command =
+        GENERATE(base::command("rmqha queue delete --vhost shop {name} --save FILE", "old orders; or not"),
+                 "`" + base::command("rmqha queue retry --vhost shop orders.dlq") + "`",
+                 base::shell_command("sudo -u rabbitmq rabbitmqctl -n rabbit@a restart_vhost -p shop"));
     for (int width = 30; width <= 100; ++width) {
         auto const text = cmd::wrapped("if nobody needs it: " + command + "; then look at all of the others, which "
                                                                           "may well be in the same state as this one",
                                        width, 2);
-        CHECK_THAT(text, Catch::Contains(command));
+        CHECK_THAT(text, Catch::Contains(command.text()));
         CHECK(text.size() - text.rfind('\n') <= static_cast<std::size_t>(width) + 1);
     }
     CHECK(cmd::wrapped("run rabbitmqctl as the user of the node", 20, 0) == "run rabbitmqctl as\nthe user of the node");

@@ -267,7 +267,7 @@ TEST_CASE("a context that cannot be used is refused in words", "[config]")
         try {
             setup.settings();
         } catch (base::Error const& error) {
-            return std::string(error.what()) + " | " + error.hint();
+            return std::string(error.what()) + " | " + error.hint().text();
         }
         return std::string("accepted");
     };

@@ -30,7 +30,7 @@ Refusal refusal(std::string const& text)
         parse_file(text, "/etc/c.toml", commands());
     } catch (base::Error const& error) {
         CHECK(error.code() == base::ExitCode::config);
-        return {error.what(), error.hint()};
+        return {error.what(), error.hint().text()};
     }
     return {"accepted", ""};
 }

@@ -95,7 +95,7 @@ TEST_CASE("a misspelt part of a node is met with the nearest one", "[config]")
         FAIL("accepted");
     } catch (base::Error const& error) {
         CHECK(error.code() == base::ExitCode::usage);
-        CHECK_THAT(error.hint(), Catch::Contains("Did you mean \"weight\"?"));
+        CHECK_THAT(error.hint().text(), Catch::Contains("Did you mean \"weight\"?"));
     }
 }
 
@@ -121,7 +121,7 @@ TEST_CASE("every strategy's name is read as that strategy", "[config]")
         config::parse_strategy("round-robin");
         FAIL("accepted");
     } catch (base::Error const& error) {
-        CHECK_THAT(error.hint(), Catch::Contains("Did you mean \"round_robin\"?"));
+        CHECK_THAT(error.hint().text(), Catch::Contains("Did you mean \"round_robin\"?"));
     }
 }
 

@@ -116,7 +116,7 @@ TEST_CASE("what a wrong URI should be is in the hint", "[config]")
             parse_uris({text});
         } catch (base::Error const& error) {
             CHECK(error.code() == base::ExitCode::usage);
-            return error.hint();
+            return error.hint().text();
         }
         return std::string("accepted");
     };

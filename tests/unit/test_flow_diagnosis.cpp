@@ -65,7 +65,7 @@ TEST_CASE("a consumer is stuck after stuck_after, and not before")
     REQUIRE(problems.size() == 1);
     CHECK(problems[0].code == "CONSUMER-STUCK");
     CHECK(problems[0].critical);
-    CHECK_THAT(problems[0].remedy, Catch::EndsWith("rmqha client close a:1"));
+    CHECK_THAT(problems[0].remedy.text(), Catch::EndsWith("rmqha client close a:1"));
 }
 
 TEST_CASE("a consumer that acknowledges, or only rejects, is not stuck")
@@ -279,7 +279,7 @@ TEST_CASE("a link whose kept queue has other arguments is not said to reconnect 
                             .federated = topology::Object{topology::Kind::exchange, "events"}}};
     auto const problems = watched.after(1s);
     REQUIRE(problems.size() == 1);
-    CHECK_THAT(problems.front().remedy, Catch::Contains("undo the last change of the upstream"));
+    CHECK_THAT(problems.front().remedy.text(), Catch::Contains("undo the last change of the upstream"));
 }
 
 TEST_CASE("one consumer without a prefetch limit holds the backlog while another is idle")
@@ -316,5 +316,5 @@ TEST_CASE("a consumer that an alarm has blocked is named at once, and is not to 
     watched.facts.blocked.push_back({.name = "a:1 -> broker"});
     auto const problem = watched.after(0s).at(0);
     CHECK(problem.code == "CONSUMER-STUCK");
-    CHECK_THAT(problem.remedy, Catch::StartsWith("clear the alarm"));
+    CHECK_THAT(problem.remedy.text(), Catch::StartsWith("clear the alarm"));
 }

@@ -610,7 +610,8 @@ TEST_CASE("a probe that was denied its queue leaves open whether messages come t
     auto const snapshot = assemble(answers);
     REQUIRE(gap(snapshot, "END-TO-END") != nullptr);
     CHECK_FALSE(gap(snapshot, "END-TO-END")->skipped);
-    CHECK_THAT(gap(snapshot, "END-TO-END")->remedy, !Catch::Contains("set_permissions")); // it would replace others
+    CHECK_THAT(gap(snapshot, "END-TO-END")->remedy.text(),
+               !Catch::Contains("set_permissions")); // it would replace others
 }
 
 TEST_CASE("that no connection used TLS leaves nothing to say of certificates")
@@ -765,7 +766,8 @@ TEST_CASE("queues that the user may not see leave every check of queues open")
     REQUIRE(gap(snapshot, "QUEUE-DOWN") != nullptr);
     CHECK(gap(snapshot, "QUEUE-DOWN")->reason == "user may not list the queues of vhost \"prod one\" and 1 more");
     CHECK(gap(snapshot, "QUEUE-DOWN")->remedy == permission_remedy("ops"));
-    CHECK_THAT(permission_remedy("ops"), !Catch::Contains("set_permissions")); // it would replace those there are
+    CHECK_THAT(permission_remedy("ops").text(),
+               !Catch::Contains("set_permissions")); // it would replace those there are
     CHECK(gap(snapshot, "QUEUE-DOWN")->partial);
     for (auto const* topic : {"queues", "replicas", "backlog", "consumers", "leaders"}) {
         CAPTURE(topic);

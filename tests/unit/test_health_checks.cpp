@@ -23,7 +23,7 @@ std::string refusal(std::string const& name)
         chosen_checks({name});
     } catch (base::Error const& error) {
         CHECK(error.code() == base::ExitCode::usage);
-        return error.what() + std::string(" / ") + error.hint();
+        return error.what() + std::string(" / ") + error.hint().text();
     }
     return "accepted";
 }

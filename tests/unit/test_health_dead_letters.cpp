@@ -102,5 +102,5 @@ TEST_CASE("a backlog of dead letters is not blamed on consumers")
     auto const backlog = broker.found(R"("messages_dlx":2000)", "QUEUE-BACKLOG").at(0);
     CHECK(backlog.evidence ==
           "2,003 messages: 1 ready, 2 unacknowledged, 2,000 dead letters (queue_backlog_max 1,000)");
-    CHECK_THAT(backlog.remedy, Catch::StartsWith("check that the dead-letter target exists"));
+    CHECK_THAT(backlog.remedy.text(), Catch::StartsWith("check that the dead-letter target exists"));
 }

@@ -82,7 +82,7 @@ TEST_CASE("a node that does not run and whose Erlang is gone is down; what says 
     auto const one = second(snapshot);
     CHECK(one.condition == Condition::down);
     CHECK(one.why == "h2:5672 refused; peers report it is not running");
-    CHECK_THAT(one.remedy, Contains("rmqha failover recover r2@h2"));
+    CHECK_THAT(one.remedy.text(), Contains("rmqha failover recover r2@h2"));
     CHECK(one.peers[0].running == false);
     CHECK(one.peers[0].connected == false);
     CHECK(failed(one.condition));
@@ -95,7 +95,7 @@ TEST_CASE("where Erlang runs without RabbitMQ only the app is stopped")
     auto const one = second(snapshot);
     CHECK(one.condition == Condition::app_stopped);
     CHECK_THAT(one.why, Contains("peers report it is not running, but its Erlang node is connected"));
-    CHECK_THAT(one.remedy, Contains("rmqha failover recover r2@h2"));
+    CHECK_THAT(one.remedy.text(), Contains("rmqha failover recover r2@h2"));
     CHECK(failed(one.condition));
 
     // A connection alone does not tell that the app does not run.
@@ -112,7 +112,7 @@ TEST_CASE("a node that takes connections and says nothing is silent, whatever it
     auto const one = second(snapshot);
     CHECK(one.condition == Condition::silent);
     CHECK(one.why == "h2:5672: no answer, waited 5s");
-    CHECK_THAT(one.remedy, Contains("stopped process"));
+    CHECK_THAT(one.remedy.text(), Contains("stopped process"));
     CHECK(failed(one.condition));
 }
 
@@ -125,7 +125,7 @@ TEST_CASE("a node that its peers see running and this host does not reach is unr
     snapshot.nodes[1].why = "running, but AMQP at h2:5672 failed: connecting timed out";
     auto const detection = health::detect(snapshot);
     CHECK(detection.nodes[1].condition == Condition::unreachable);
-    CHECK_THAT(detection.nodes[1].remedy, Contains("rmqha connect --node h2:5672"));
+    CHECK_THAT(detection.nodes[1].remedy.text(), Contains("rmqha connect --node h2:5672"));
     CHECK_FALSE(failed(detection.nodes[1].condition));
     REQUIRE(detection.unknown.size() == 1);
     CHECK(detection.unknown[0].object == "r2@h2");
@@ -142,7 +142,7 @@ TEST_CASE("closed ports of a running node may mean maintenance, where the broker
     snapshot.gaps.push_back({"NODE-MAINTENANCE", "cluster", "this broker does not report maintenance mode", {}, true});
     auto const one = second(snapshot);
     CHECK_THAT(one.why, Contains("in maintenance mode, which this broker does not report"));
-    CHECK_THAT(one.remedy, Contains("rmqha failover recover r2@h2 ("));
+    CHECK_THAT(one.remedy.text(), Contains("rmqha failover recover r2@h2 ("));
     snapshot.nodes[1].metrics = test::answered_in(1ms); // then it is only the port that is wrong
     CHECK(second(snapshot).why == "running, but AMQP at h2:5672 failed: refused");
 }
@@ -155,7 +155,7 @@ TEST_CASE("a node in maintenance runs, and nothing about it is unknown though it
     auto const detection = health::detect(snapshot);
     CHECK(detection.nodes[1].condition == Condition::draining);
     CHECK_THAT(detection.nodes[1].why, Contains("maintenance"));
-    CHECK_THAT(detection.nodes[1].remedy, Contains("rmqha cluster revive"));
+    CHECK_THAT(detection.nodes[1].remedy.text(), Contains("rmqha cluster revive"));
     CHECK_FALSE(failed(detection.nodes[1].condition));
     CHECK(detection.unknown.empty());
 }
@@ -199,7 +199,7 @@ TEST_CASE("a partition that nodes themselves tell of counts when they see each o
     snapshot.nodes[0].partitions = std::vector<std::string>{"r2@h2"};
     auto const detection = health::detect(snapshot);
     CHECK(detection.nodes[0].condition == Condition::partitioned);
-    CHECK_THAT(detection.nodes[0].remedy, Contains("rmqha failover recover --cluster"));
+    CHECK_THAT(detection.nodes[0].remedy.text(), Contains("rmqha failover recover --cluster"));
     CHECK(detection.nodes[1].condition == Condition::partitioned); // though it says nothing itself
     CHECK(detection.nodes[2].condition == Condition::running);
 }
@@ -272,7 +272,7 @@ TEST_CASE("only the side to give up is told how a partition ends")
     }
     CHECK(detection.nodes[0].remedy.empty());
     CHECK(detection.nodes[1].remedy.empty());
-    CHECK_THAT(detection.nodes[2].remedy, Contains("rmqha failover recover --cluster"));
+    CHECK_THAT(detection.nodes[2].remedy.text(), Contains("rmqha failover recover --cluster"));
     CHECK(detection.minority.empty());
 }
 
@@ -287,7 +287,8 @@ TEST_CASE("a node that runs as a separate cluster is no partition of the network
     snapshot.nodes[2].cluster_id = "other";
     auto const detection = health::detect(snapshot);
     CHECK_THAT(detection.nodes[2].why, Contains("runs as a separate cluster"));
-    CHECK_THAT(detection.nodes[2].remedy, Contains("rmqha failover recover --cluster --dry-run") && !Contains("r3@h3"));
+    CHECK_THAT(detection.nodes[2].remedy.text(),
+               Contains("rmqha failover recover --cluster --dry-run") && !Contains("r3@h3"));
     CHECK(detection.nodes[0].remedy.empty());
 }
 
@@ -343,7 +344,7 @@ TEST_CASE("separate brokers are no cluster, also for the check of partitions, an
     auto const findings = health::make_report(snapshot, health::chosen_checks({"partitions"}), {}).findings;
     REQUIRE(findings.size() == 1);
     CHECK(findings[0].severity == health::Severity::critical);
-    CHECK_THAT(findings[0].remedy, Catch::Contains("peer discovery"));
+    CHECK_THAT(findings[0].remedy.text(), Catch::Contains("peer discovery"));
     CHECK(health::detect(snapshot).nodes[2].remedy == findings[0].remedy);
     CHECK_FALSE(health::minority_of(snapshot));
 

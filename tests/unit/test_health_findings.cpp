@@ -332,7 +332,7 @@ TEST_CASE("VHOST-DOWN: a vhost that does not run on some node")
     auto const finding = the("VHOST-DOWN", snapshot);
     CHECK(finding.severity == Severity::critical);
     CHECK(finding.object == "vhost \"it's\" on r2@h2");
-    CHECK_THAT(finding.remedy, Catch::StartsWith("rabbitmqctl -n r2@h2 restart_vhost -p 'it'\\''s'"));
+    CHECK_THAT(finding.remedy.text(), Catch::StartsWith("rabbitmqctl -n r2@h2 restart_vhost -p 'it'\\''s'"));
 }
 
 TEST_CASE("VERSIONS-MIXED: nodes of different versions; a node that does not tell has none")
@@ -409,7 +409,8 @@ TEST_CASE("what to do about a stream's members is told for its own tools")
     auto snapshot = healthy_snapshot();
     queue_of(snapshot).type = "stream";
     queue_of(snapshot).online = std::vector<std::string>{"r1@h1"};
-    CHECK_THAT(the("QUEUE-DOWN", snapshot).remedy, Catch::Contains("rabbitmq-streams stream_status --vhost / orders"));
+    CHECK_THAT(the("QUEUE-DOWN", snapshot).remedy.text(),
+               Catch::Contains("rabbitmq-streams stream_status --vhost / orders"));
     queue_of(snapshot).online = queue_of(snapshot).members = {"r1@h1", "r2@h2"};
     CHECK(the("QUEUE-CRITICAL", snapshot).remedy == "add a member: rmqha queue repair --vhost / orders --target 3");
 }
@@ -544,11 +545,12 @@ TEST_CASE("QUEUE-BACKLOG: more messages than queue_backlog_max; a stream's lengt
     CHECK(none("QUEUE-BACKLOG", snapshot));
     queue_of(snapshot).messages = queue_of(snapshot).messages_ready = 1001;
     CHECK(the("QUEUE-BACKLOG", snapshot).evidence == "1,001 messages (queue_backlog_max 1,000)");
-    CHECK_THAT(the("QUEUE-BACKLOG", snapshot).remedy, Catch::StartsWith("add consumers"));
+    CHECK_THAT(the("QUEUE-BACKLOG", snapshot).remedy.text(), Catch::StartsWith("add consumers"));
     queue_of(snapshot).messages_ready = 101;
     CHECK(the("QUEUE-BACKLOG", snapshot).evidence ==
           "1,001 messages: 101 ready, 900 unacknowledged (queue_backlog_max 1,000)");
-    CHECK_THAT(the("QUEUE-BACKLOG", snapshot).remedy, Catch::StartsWith("find the consumers that hold these messages"));
+    CHECK_THAT(the("QUEUE-BACKLOG", snapshot).remedy.text(),
+               Catch::StartsWith("find the consumers that hold these messages"));
     queue_of(snapshot).type = "stream";
     CHECK(none("QUEUE-BACKLOG", snapshot));
 }
@@ -577,9 +579,9 @@ TEST_CASE("ALARM-DISK: the remedy allows for a limit above the disk's size")
 {
     auto snapshot = healthy_snapshot();
     snapshot.nodes.front().disk_alarm = true;
-    CHECK_THAT(the("ALARM-DISK", snapshot).remedy, !Catch::Contains("set_disk_free_limit"));
+    CHECK_THAT(the("ALARM-DISK", snapshot).remedy.text(), !Catch::Contains("set_disk_free_limit"));
     snapshot.nodes.front().disk_limit = std::uint64_t{100} << 30U;
-    CHECK_THAT(the("ALARM-DISK", snapshot).remedy, Catch::Contains("rabbitmqctl -n r1@h1 set_disk_free_limit"));
+    CHECK_THAT(the("ALARM-DISK", snapshot).remedy.text(), Catch::Contains("rabbitmqctl -n r1@h1 set_disk_free_limit"));
 }
 
 TEST_CASE("LEADERS-SKEWED: one running node leads far more than its share")

@@ -20,7 +20,7 @@ TEST_CASE("a thousand queues with like names and no consumers are a leak, unless
     auto const findings = leaks_among(1000, "reply-");
     REQUIRE(findings.size() == 1);
     CHECK(findings.front().code == "QUEUE-LEAK");
-    CHECK_THAT(findings.front().remedy, Catch::Contains("--pattern '^reply-"));
+    CHECK_THAT(findings.front().remedy.text(), Catch::Contains("--pattern '^reply-"));
     CHECK(leaks_among(999, "reply-").empty());
     CHECK(leaks_among(1000, "mqtt-subscription-device", "qos1").empty());
 }

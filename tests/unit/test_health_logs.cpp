@@ -74,7 +74,7 @@ TEST_CASE("a queue without a consumer gets the error that may have ended it", "[
     queue.consumers = 0U;
     auto const finding = health::findings_of(snapshot, {}).at(0);
     CHECK_THAT(finding.evidence, Catch::Contains("unknown delivery tag") && Catch::Contains(R"(user "shop")"));
-    CHECK_THAT(finding.remedy, Catch::Contains("acknowledge each message once") && !Catch::Contains("delete"));
+    CHECK_THAT(finding.remedy.text(), Catch::Contains("acknowledge each message once") && !Catch::Contains("delete"));
     CHECK(health::errors_about(*snapshot.logs, "other", "q").empty());
 }
 
@@ -89,7 +89,7 @@ TEST_CASE("a consumer that has timed out is named as the cause, for its own queu
         auto& queue = snapshot.queues->front();
         queue.messages = queue.messages_ready = 50U;
         queue.consumers = 0U;
-        return health::findings_of(snapshot, {}).at(0).remedy;
+        return health::findings_of(snapshot, {}).at(0).remedy.text();
     };
     CHECK_THAT(remedy_after_timeout_of(test::healthy_snapshot().queues->front().name),
                Catch::Contains("consumer_timeout"));
@@ -106,7 +106,7 @@ TEST_CASE("logs that cannot be read are named as not checked, and UNKNOWN if the
     health::add_recent_logs(snapshot, {.open = refuse, .is_required = is_required}, base::k_never, base::Stop());
     auto const findings = health::findings_of(snapshot, {});
     CHECK(health::state_of(findings) == (is_required ? health::Severity::unknown : health::Severity::ok));
-    CHECK_THAT(findings.at(0).remedy, Catch::Contains("failover diagnose"));
+    CHECK_THAT(findings.at(0).remedy.text(), Catch::Contains("failover diagnose"));
     CHECK(health::unchecked_in(findings).size() == (is_required ? 0 : 1));
 }
 
@@ -117,7 +117,7 @@ TEST_CASE("messages that reach no queue get the error of the client that may hav
         .problems = {{.code = "MESSAGES-UNROUTABLE", .subject = "exchange", .remedy = "add a binding", .vhost = "/"}}});
     auto const findings = health::findings_of(snapshot, {});
     REQUIRE(test::only(findings, "MESSAGES-UNROUTABLE") != nullptr);
-    CHECK_THAT(test::only(findings, "MESSAGES-UNROUTABLE")->remedy,
+    CHECK_THAT(test::only(findings, "MESSAGES-UNROUTABLE")->remedy.text(),
                Catch::StartsWith("if that is the application that declares the binding: ") &&
                    Catch::EndsWith("else add a binding"));
 }

@@ -182,7 +182,7 @@ TEST_CASE("streams are down while fewer than a majority of nodes run their coord
         brokers.set_coordinator_bytes(3, 0);
         CHECK(brokers.only("QUEUE-DOWN").evidence ==
               "the stream coordinator has no majority: it does not run on r2@h2, r3@h3");
-        CHECK_THAT(brokers.only("QUEUE-DOWN").remedy, Contains("rmqha failover recover --cluster"));
+        CHECK_THAT(brokers.only("QUEUE-DOWN").remedy.text(), Contains("rmqha failover recover --cluster"));
     }
     SECTION("one lacks it, and another is down")
     {
@@ -231,7 +231,7 @@ TEST_CASE("a stream that has lost a replica is not healthy")
         CHECK(brokers.only("QUEUE-CRITICAL").severity == Severity::unknown);
         brokers.transport.answer(management::path::k_online_members, 200,
                                  R"([{"vhost":"/","name":"q","messages":0,"online":["r1@h1","r2@h2"]}])");
-        CHECK_THAT(brokers.only("QUEUE-CRITICAL").remedy, Contains("check its members on r3@h3"));
+        CHECK_THAT(brokers.only("QUEUE-CRITICAL").remedy.text(), Contains("check its members on r3@h3"));
     }
 }
 
@@ -249,7 +249,7 @@ TEST_CASE("Khepri without a majority is a finding wherever the broker says that 
         brokers.lose({2, 3});
         CHECK(brokers.only("METADATA-NO-MAJORITY").severity == Severity::critical);
         for (auto const* const code : {"METADATA-NO-MAJORITY", "QUEUE-DOWN"}) {
-            CHECK_THAT(brokers.only(code).remedy, Catch::EndsWith("rmqha failover recover --lost r2@h2 r3@h3"));
+            CHECK_THAT(brokers.only(code).remedy.text(), Catch::EndsWith("rmqha failover recover --lost r2@h2 r3@h3"));
         }
         brokers.set_khepri("disabled");
         CHECK(brokers.found("METADATA-NO-MAJORITY").empty());
@@ -258,7 +258,7 @@ TEST_CASE("Khepri without a majority is a finding wherever the broker says that 
     {
         brokers.lose({2, 3}, health::Asked::Outcome::silent);
         CHECK(brokers.only("METADATA-NO-MAJORITY").severity == Severity::critical);
-        CHECK_THAT(brokers.only("METADATA-NO-MAJORITY").remedy, !Contains("--lost"));
+        CHECK_THAT(brokers.only("METADATA-NO-MAJORITY").remedy.text(), !Contains("--lost"));
         brokers.transport.fault(management::path::k_feature_flags, http::FaultKind::timed_out, "no answer");
         CHECK(brokers.only("METADATA-NO-MAJORITY").severity == Severity::unknown);
     }
@@ -288,9 +288,10 @@ TEST_CASE("a node that runs as a cluster of its own is not blamed on the network
     brokers.set_view(1, {1, 2});
     brokers.set_view(2, {1, 2});
     brokers.set_view(3, {3}, {}, {3});
-    CHECK_THAT(brokers.only("VIEWS-DISAGREE").remedy, Catch::EndsWith("rmqha failover recover --cluster --dry-run"));
+    CHECK_THAT(brokers.only("VIEWS-DISAGREE").remedy.text(),
+               Catch::EndsWith("rmqha failover recover --cluster --dry-run"));
     for (auto const& node : health::detect(brokers.snapshot()).nodes) {
-        CHECK_THAT(node.remedy, !Contains("network"));
+        CHECK_THAT(node.remedy.text(), !Contains("network"));
     }
 }
 
@@ -302,7 +303,7 @@ TEST_CASE("a drained node, and the members that it has stopped, are brought back
     auto const findings = health::findings_of(snapshot, {});
     REQUIRE(findings.size() == 2);
     for (auto const& finding : findings) {
-        CHECK_THAT(finding.remedy, Catch::EndsWith("rmqha cluster revive r3@h3"));
+        CHECK_THAT(finding.remedy.text(), Catch::EndsWith("rmqha cluster revive r3@h3"));
     }
 }
 
@@ -313,6 +314,6 @@ TEST_CASE("a node that is down and no longer a member must not be started with i
     CHECK(brokers.only("NODE-DOWN").remedy == "rmqha failover recover r3@h3");
     brokers.set_view(1, {1, 2}, {}, {1, 2});
     brokers.set_view(2, {1, 2}, {}, {1, 2});
-    CHECK_THAT(brokers.only("NODE-DOWN").remedy,
+    CHECK_THAT(brokers.only("NODE-DOWN").remedy.text(),
                Catch::Contains("never start it with its old data") && Catch::Contains("do not reset it"));
 }

@@ -69,9 +69,9 @@ TEST_CASE("a node that does not exist is an error that names the nodes and the n
     auto const error = test::error_of([] { named_node(of_one_host(), "rabit2@localhost"); });
     CHECK(error.code() == base::ExitCode::data);
     CHECK_THAT(error.what(), Contains("no such node: \"rabit2@localhost\""));
-    CHECK_THAT(error.hint(),
+    CHECK_THAT(error.hint().text(),
                Contains("The nodes of this cluster are rabbit0@localhost, rabbit1@localhost, rabbit2@localhost."));
-    CHECK_THAT(error.hint(), Contains("Did you mean \"rabbit2@localhost\"?"));
+    CHECK_THAT(error.hint().text(), Contains("Did you mean \"rabbit2@localhost\"?"));
 
     auto snapshot = test::healthy_snapshot();
     snapshot.nodes[1].name.clear(); // nobody told

@@ -40,7 +40,7 @@ TEST_CASE("a node that is down gets what keeps it so, or that this is not known"
     CHECK_THAT(explained(facts, "rabbit@mq-1").why, Contains("scaled to 1 replica") && Contains("is still there"));
     facts.set.value().replicas = 2;
     CHECK_THAT(explained(facts, "rabbit@mq-1").why, Contains("pod mq-1 is yet to be created"));
-    CHECK_THAT(explained(facts, "rabbit@mq-1").remedy, Contains("delete no claim by hand"));
+    CHECK_THAT(explained(facts, "rabbit@mq-1").remedy.text(), Contains("delete no claim by hand"));
     facts.members.at("rabbit@mq-1").blocked_by = "it cannot be scheduled";
     CHECK_THAT(explained(facts, "rabbit@mq-1").why, Contains("is pending: it cannot be scheduled"));
     CHECK_THAT(explained({.gap = "forbidden"}, "rabbit@mq-1").why, Contains("is not known: forbidden"));
@@ -51,7 +51,7 @@ TEST_CASE("a container with another random host name runs another node")
     orchestrator::Facts facts{.containers = {{"rabbit@0123456789ab", {.random_host_name = "0123456789ab"}}}};
     CHECK(explained(facts, "rabbit@0123456789ab").remedy.empty());
     facts.containers.begin()->second.random_host_name = "ba9876543210";
-    CHECK_THAT(explained(facts, "rabbit@0123456789ab").remedy, Contains("hostname: 0123456789ab"));
+    CHECK_THAT(explained(facts, "rabbit@0123456789ab").remedy.text(), Contains("hostname: 0123456789ab"));
     health::Snapshot snapshot;
     auto& node = snapshot.nodes.emplace_back();
     node.name = "rabbit@0123456789ab";
@@ -66,5 +66,5 @@ TEST_CASE("an obstacle is the first cause, in place of its symptoms")
     orchestrator::explain(causes, scaled_down_set(), {});
     REQUIRE(causes.size() == 2);
     CHECK(causes[0].code == "POD-BLOCKED");
-    CHECK_THAT(causes[1].remedy, Contains("ConfigMap mq-config"));
+    CHECK_THAT(causes[1].remedy.text(), Contains("ConfigMap mq-config"));
 }

@@ -42,7 +42,7 @@ TEST_CASE("what to do about nodes that are not reached is said as the first know
     for (int number = 1; number <= 3; ++number) {
         test::take_down(snapshot, number);
     }
-    CHECK_THAT(health::why_not_reached(snapshot)->hint(), Catch::Contains("--node"));
+    CHECK_THAT(health::why_not_reached(snapshot)->hint().text(), Catch::Contains("--node"));
     snapshot.nodes[1].amqp.hint = "Renew the certificate on the node.";
     CHECK(health::why_not_reached(snapshot)->hint() == "Renew the certificate on the node.");
 }

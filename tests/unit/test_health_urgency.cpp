@@ -63,14 +63,15 @@ TEST_CASE("the advice for a queue without consumers fits its role")
                                                  {flow::Role::abandoned, "queue delete --save"}}));
     test::LivedIn cluster;
     cluster.leave("q", {role, flow::Trend::resting, 50});
-    CHECK_THAT(cluster.report().findings.at(0).remedy, Contains(advice) && !Catch::StartsWith("start its consumers"));
+    CHECK_THAT(cluster.report().findings.at(0).remedy.text(),
+               Contains(advice) && !Catch::StartsWith("start its consumers"));
 }
 
 TEST_CASE("the advice on the spare queue of a migration is to finish that")
 {
     test::LivedIn cluster;
     cluster.leave("q.rmqha", {flow::Role::abandoned, flow::Trend::resting, 50});
-    CHECK_THAT(cluster.report().findings.at(0).remedy,
+    CHECK_THAT(cluster.report().findings.at(0).remedy.text(),
                Contains("queue migrate --in-place") && !Contains("delete") && !Contains("q.rmqha"));
 }
 
@@ -80,7 +81,7 @@ TEST_CASE("consumers that come, take messages and go are not told to start")
     cluster.leave("orders", {.trend = flow::Trend::steady, .messages = 10, .redelivered = 90});
     auto const finding = cluster.report().findings.at(0);
     CHECK_THAT(finding.evidence, Contains("90 redelivered"));
-    CHECK_THAT(finding.remedy, Contains("without acknowledging") && !Contains("start its consumers"));
+    CHECK_THAT(finding.remedy.text(), Contains("without acknowledging") && !Contains("start its consumers"));
 }
 
 TEST_CASE("a backlog has the next step of whatever stops its consumers")
@@ -90,7 +91,7 @@ TEST_CASE("a backlog has the next step of whatever stops its consumers")
     auto const findings = cluster.report().findings;
     auto const digest = health::digest_of(findings, false);
     CHECK(digest.at(0).codes() == "QUEUE-NO-CONSUMER, QUEUE-BACKLOG");
-    CHECK_THAT(digest.at(0).remedy(), Catch::StartsWith("start its consumers"));
+    CHECK_THAT(digest.at(0).remedy().text(), Catch::StartsWith("start its consumers"));
 }
 
 TEST_CASE("a list that is cut keeps one entry of each code")

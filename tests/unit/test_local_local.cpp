@@ -108,7 +108,7 @@ TEST_CASE("a node is found by number, short name and full name", "[provision]")
     }
     auto const error = error_of([&] { local::find_node(cluster, "rabit2"); });
     CHECK(error.code() == base::ExitCode::usage);
-    CHECK_THAT(error.hint(), Contains("Did you mean \"rabbit2\"?"));
+    CHECK_THAT(error.hint().text(), Contains("Did you mean \"rabbit2\"?"));
     CHECK_THROWS_AS(local::find_node(cluster, "3"), base::Error);
     CHECK_THROWS_AS(local::find_node(cluster, ""), base::Error);
 }
@@ -143,7 +143,7 @@ TEST_CASE("without free ports the search ends in an error, and a given base port
 {
     auto const error = error_of([] { local::find_base_port("x", [](std::uint16_t) { return false; }); });
     CHECK(error.code() == base::ExitCode::unavailable);
-    CHECK_THAT(error.hint(), Contains("--base-port"));
+    CHECK_THAT(error.hint().text(), Contains("--base-port"));
     auto const taken = error_of([] { local::check_base_port(21000, [](std::uint16_t p) { return p != 21040; }); });
     CHECK_THAT(taken.what(), Contains("21040"));
     CHECK_NOTHROW(local::check_base_port(21000, [](std::uint16_t) { return true; }));

@@ -148,10 +148,11 @@ TEST_CASE("waiting for peers is probable until the node gives up, and over when 
     Logs logs;
     logs.add("a@h", 1, "Error while waiting for Mnesia tables: {timeout_waiting_for_tables,['b@h'],[t]}", "warning");
     CHECK(cause_of(logs).certainty == Certainty::probable);
-    CHECK_THAT(cause_of(logs).remedy, Catch::Contains("force_boot on a@h") &&
-                                          Catch::Contains("with Khepri, rabbitmqctl force_standalone_khepri_boot"));
+    CHECK_THAT(cause_of(logs).remedy.text(),
+               Catch::Contains("force_boot on a@h") &&
+                   Catch::Contains("with Khepri, rabbitmqctl force_standalone_khepri_boot"));
     logs.add("a@h", 60, "Server startup complete; 4 plugins started.");
-    CHECK_THAT(cause_of(logs).remedy, Catch::StartsWith("no action: it is running again"));
+    CHECK_THAT(cause_of(logs).remedy.text(), Catch::StartsWith("no action: it is running again"));
     logs.add("a@h", 90, "Timeout contacting cluster nodes: ['b@h'].", "error");
     CHECK(cause_of(logs).certainty == Certainty::certain);
 }
@@ -163,7 +164,8 @@ TEST_CASE("a removed node that comes back is told with its removal")
         .add("a@h", 60, "Node 'a@h' thinks it's clustered with node 'b@h', but 'b@h' disagrees", "error");
     auto const cause = cause_of(logs);
     CHECK(cause.nodes == Codes{"a@h"});
-    CHECK_THAT(cause.remedy, Catch::StartsWith("if b@h was reset, keep a@h") && Catch::Contains("rmqha failover recover a@h"));
+    CHECK_THAT(cause.remedy.text(),
+               Catch::StartsWith("if b@h was reset, keep a@h") && Catch::Contains("rmqha failover recover a@h"));
     CHECK_THAT(cause.evidence.back(), Catch::Contains("a@h removed from the cluster"));
 }
 
@@ -178,16 +180,16 @@ TEST_CASE("nodes that lost each other were parted by the network")
     CHECK(cause.code == "NETWORK-PARTITION");
     CHECK(cause.certainty == Certainty::probable);
     CHECK_THAT(cause.summary, Catch::EndsWith("a@h, c@h | b@h"));
-    CHECK_THAT(cause.remedy, Catch::StartsWith("check what disconnected the nodes"));
+    CHECK_THAT(cause.remedy.text(), Catch::StartsWith("check what disconnected the nodes"));
 
     logs.add("b@h", 150,
              "Mnesia(b@h): ** ERROR ** mnesia_event got {inconsistent_database, running_partitioned_network, a@h}",
              "error");
-    CHECK_THAT(cause_of(logs).remedy,
+    CHECK_THAT(cause_of(logs).remedy.text(),
                Catch::Contains("restart the nodes of the side whose changes you can afford to lose, for example: "
                                "rmqha failover recover b@h"));
     logs.add("b@h", 151, "Autoheal: we were selected to restart; winner is a@h", "warning");
-    CHECK_THAT(cause_of(logs).remedy, Catch::StartsWith("check what disconnected the nodes"));
+    CHECK_THAT(cause_of(logs).remedy.text(), Catch::StartsWith("check what disconnected the nodes"));
 }
 
 TEST_CASE("a partition that one log alone tells of is a cause as well")
@@ -249,9 +251,9 @@ TEST_CASE("a node that died is told with its deaths, and with memory if that was
     CHECK(cause.code == "NODE-DIED");
     CHECK(cause.certainty == Certainty::certain);
     CHECK(cause.evidence.front() == "2026-01-31 12:00:10Z b@h: last message; logging resumed 3m10s later");
-    CHECK_THAT(cause.remedy, !Catch::Contains("memory alarm"));
+    CHECK_THAT(cause.remedy.text(), !Catch::Contains("memory alarm"));
     logs.add("a@h", 101, "memory resource limit alarm set on node b@h.", "warning");
-    CHECK_THAT(logs.diagnose().causes.front().remedy, Catch::Contains("it had a memory alarm"));
+    CHECK_THAT(logs.diagnose().causes.front().remedy.text(), Catch::Contains("it had a memory alarm"));
 }
 
 TEST_CASE("a node whose log ends when it was lost died or hangs; one without a log is merely lost")
@@ -262,7 +264,7 @@ TEST_CASE("a node whose log ends when it was lost died or hangs; one without a l
     CHECK(alone.code == "NODE-LOST");
     CHECK(alone.certainty == Certainty::possible);
     CHECK_THAT(alone.summary, Catch::Contains("its process ended, or the connection was cut"));
-    CHECK_THAT(alone.remedy, Catch::Contains("with the log of b@h as well"));
+    CHECK_THAT(alone.remedy.text(), Catch::Contains("with the log of b@h as well"));
     CHECK(cause_of(Logs(logs).raw("b@h", "no log of RabbitMQ\n")).remedy == alone.remedy);
     logs.add("b@h", 99, "node a@h up");
     CHECK(cause_of(logs).code == "NODE-SILENT");
@@ -381,7 +383,7 @@ TEST_CASE("a node that an upgrade keeps from starting is told what it lacks")
     auto const cause = cause_of(logs);
     CHECK(cause.code == "FEATURE-FLAG-MISSING");
     CHECK_THAT(cause.summary, Catch::EndsWith("mqtt_v5, stream_queue"));
-    CHECK_THAT(cause.remedy, Catch::Contains("rmqha cluster enable-flags"));
+    CHECK_THAT(cause.remedy.text(), Catch::Contains("rmqha cluster enable-flags"));
 }
 
 TEST_CASE("a plugin that a node starts without is named, with the reason")
@@ -415,7 +417,7 @@ TEST_CASE("a container that comes back under another host name has lost sight of
     auto const cause = cause_of(logs);
     CHECK(cause.code == "NODE-RENAMED");
     CHECK(cause.nodes == std::vector<std::string>{"rabbit@three"});
-    CHECK_THAT(cause.remedy, Catch::Contains("its old name, two,"));
+    CHECK_THAT(cause.remedy.text(), Catch::Contains("its old name, two,"));
 }
 
 TEST_CASE("consumers that hold messages for too long are told of by queue")
@@ -432,7 +434,7 @@ TEST_CASE("consumers that hold messages for too long are told of by queue")
     CHECK(cause.code == "CONSUMER-TIMEOUT");
     CHECK_THAT(cause.summary,
                Catch::StartsWith("consumers of 1 queue did not acknowledge messages within 30m, 3 times"));
-    CHECK_THAT(cause.remedy, Catch::Contains("consumer-timeout in a policy"));
+    CHECK_THAT(cause.remedy.text(), Catch::Contains("consumer-timeout in a policy"));
 }
 
 TEST_CASE("remedies are those of the release that runs")
@@ -441,7 +443,7 @@ TEST_CASE("remedies are those of the release that runs")
         return cause_of(Logs()
                             .add("a@h", 1, std::string(" Starting RabbitMQ ") + release + " on Erlang 27")
                             .add("a@h", 90, "Timeout contacting cluster nodes: [b@h].", "error"))
-            .remedy;
+            .remedy.text();
     };
     CHECK_THAT(forced("3.13.7"), Catch::EndsWith("rabbitmqctl force_boot on a@h"));
     CHECK_THAT(forced("4.0.5"), Catch::Contains("force_boot") && Catch::Contains("force_standalone_khepri_boot"));
@@ -456,7 +458,7 @@ TEST_CASE("a node that waits for a cluster it was removed from is told so")
                                     .add("b@h", 20, "Logging: configured log handlers are now ACTIVE", "notice")
                                     .add("a@h", 200, "accepting AMQP connection"));
     CHECK(cause.code == "CLUSTER-DISAGREES");
-    CHECK_THAT(cause.remedy, Catch::Contains("rmqha failover recover b@h"));
+    CHECK_THAT(cause.remedy.text(), Catch::Contains("rmqha failover recover b@h"));
 }
 
 TEST_CASE("a node that disagrees with its old peer is not told to join itself")
@@ -499,7 +501,7 @@ TEST_CASE("a cookie file that others may read is named with its remedy")
     auto const cause = cause_of(
         Logs().add("a@h", 1, "Cookie file /var/lib/rabbitmq/.erlang.cookie must be accessible by owner only", "error"));
     CHECK(cause.code == "COOKIE-PERMISSIONS");
-    CHECK_THAT(cause.remedy, Catch::StartsWith("chmod 400 /var/lib/rabbitmq/.erlang.cookie"));
+    CHECK_THAT(cause.remedy.text(), Catch::StartsWith("chmod 400 /var/lib/rabbitmq/.erlang.cookie"));
 }
 
 TEST_CASE("the first start of a node that logs with Lager is no death")
@@ -552,6 +554,6 @@ TEST_CASE("refused logins are put down to imported definitions after a first sta
         for (int second = 10; second < 20; ++second) {
             logs.add("a@h", second, "PLAIN login refused: user 'admin' - invalid credentials", "error");
         }
-        CHECK((logs.diagnose().causes.back().remedy.find("definitions") == std::string::npos) == restarts);
+        CHECK((logs.diagnose().causes.back().remedy.text().find("definitions") == std::string::npos) == restarts);
     }
 }

@@ -46,7 +46,7 @@ TEST_CASE("real logs of a partition, a dead node and one that stood still are to
         REQUIRE(has(partition, "NETWORK-PARTITION"));
         CHECK(partition.causes.front().code == "NETWORK-PARTITION");
         CHECK_THAT(partition.causes.front().summary, Catch::EndsWith("r2@rmqp2, r3@rmqp3 | r1@rmqp1"));
-        CHECK_THAT(partition.causes.front().remedy,
+        CHECK_THAT(partition.causes.front().remedy.text(),
                    Catch::StartsWith("check what disconnected")); // autoheal did the rest
         CHECK_FALSE(has(partition, "NODE-DIED"));
         CHECK_FALSE(has(partition, "NODE-LOST"));
@@ -100,7 +100,7 @@ TEST_CASE("with Khepri no node tells of a partition, and yet it is seen")
     auto const diagnosis = test::diagnose_folder(test::recorded_log("4.0/khepri"));
     REQUIRE(has(diagnosis, "NETWORK-PARTITION"));
     CHECK_THAT(diagnosis.causes.front().summary, Catch::EndsWith("r2@rmqp2, r3@rmqp3 | r1@rmqp1"));
-    CHECK_THAT(diagnosis.causes.front().remedy, Catch::StartsWith("check what disconnected"));
+    CHECK_THAT(diagnosis.causes.front().remedy.text(), Catch::StartsWith("check what disconnected"));
 }
 
 TEST_CASE("whose log it is is told by its file's name, else by the log, else by the file")

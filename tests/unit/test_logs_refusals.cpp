@@ -117,7 +117,7 @@ TEST_CASE("a client that is dropped for not reading is counted once, and needs a
     auto const diagnosis = logs.diagnose();
     REQUIRE(test::codes_of(diagnosis) == std::vector<std::string>{"CLIENTS-NOT-READING"});
     CHECK_THAT(diagnosis.causes.front().summary, Catch::Contains("once"));
-    CHECK_THAT(diagnosis.causes.front().remedy, Catch::Contains("prefetch"));
+    CHECK_THAT(diagnosis.causes.front().remedy.text(), Catch::Contains("prefetch"));
 }
 
 TEST_CASE("a refusal names the connection as its client has, until the address is used again")

@@ -60,7 +60,7 @@ TEST_CASE("an older release on newer data is named as the cause")
     auto const real = test::diagnose_folder(test::recorded_log("4.2") / "downgrade");
     REQUIRE(codes_of(real) == Codes{"RELEASE-DOWNGRADED"});
     CHECK_THAT(real.causes.front().summary, Contains("RabbitMQ 4.1.3 on data that the newer 4.2.5"));
-    CHECK_THAT(real.causes.front().remedy, Contains("install RabbitMQ 4.2.5"));
+    CHECK_THAT(real.causes.front().remedy.text(), Contains("install RabbitMQ 4.2.5"));
 
     Logs logs;
     add_run(logs, 0, "4.2.5");
@@ -134,7 +134,7 @@ TEST_CASE("one client that is refused for its frame size or channel limit is an 
         REQUIRE(codes_of(diagnosis) == Codes{"NEGOTIATION-REFUSED"});
         CHECK_THAT(diagnosis.causes.front().summary, Contains(reason));
         CHECK_THAT(diagnosis.causes.front().evidence.front(), Contains("127.0.0.1"));
-        return diagnosis.causes.front().remedy;
+        return diagnosis.causes.front().remedy.text();
     };
     CHECK_THAT(remedy("frame_max = 4096 is lower than the minimum allowed value (8192)"), Contains("amqplib"));
     CHECK_THAT(remedy("channel_max = 5000 is higher than the maximum allowed value (2047)"), Contains("rabbitmq.conf"));
@@ -155,7 +155,8 @@ TEST_CASE("a container's log may lack earlier runs, and its remedies are for con
     CHECK(diagnosis.begun_late == 1);
     REQUIRE(codes_of(diagnosis) == Codes{"NODE-DIED"});
     CHECK_THAT(diagnosis.causes.front().evidence.back(), Contains("OOMKilled"));
-    CHECK_THAT(diagnosis.causes.front().remedy, Contains("kubectl describe pod mq-0") && !Contains("journalctl"));
+    CHECK_THAT(diagnosis.causes.front().remedy.text(),
+               Contains("kubectl describe pod mq-0") && !Contains("journalctl"));
 }
 
 TEST_CASE("a message with colours is found in the journal")

@@ -105,7 +105,7 @@ TEST_CASE("a cluster is ready for the next release when all that it requires is 
     {
         auto& flags = std::get<std::vector<management::FeatureFlag>>(facts.flags);
         std::ranges::find(flags, "khepri_db", &management::FeatureFlag::name)->state = "disabled";
-        CHECK_THAT(finding(upgrade_of(facts, version("4.3")).steps.at(0).findings, "UPGRADE-FLAGS").remedy,
+        CHECK_THAT(finding(upgrade_of(facts, version("4.3")).steps.at(0).findings, "UPGRADE-FLAGS").remedy.text(),
                    Contains("enable-flags khepri_db"));
     }
     SECTION("flags could not be asked for")
@@ -185,7 +185,7 @@ TEST_CASE("what the next release no longer takes is in the way, what a later one
     auto const& later = upgrade.steps[1].findings;
     CHECK_THAT(finding(later, "UPGRADE-POLICY-KEY").evidence, Contains("queue-master-locator"));
     CHECK_THAT(finding(later, "UPGRADE-QUEUE-ARGUMENT").evidence, Contains("x-queue-version 1"));
-    CHECK_THAT(finding(later, "UPGRADE-GLOBAL-PREFETCH").remedy, Contains("permit.global_qos = true"));
+    CHECK_THAT(finding(later, "UPGRADE-GLOBAL-PREFETCH").remedy.text(), Contains("permit.global_qos = true"));
 
     facts.policies = std::vector<management::Policy>{};
     CHECK(upgrade_of(facts, version("4.3")).verdict == Verdict::yes);
@@ -343,7 +343,7 @@ TEST_CASE("what 4.3 ignores, and its patches that take no snapshots, are warned 
     facts.configs = std::vector{config_in("rabbitmq.conf", "raft.wal_max_size_bytes = 32000000")};
     auto const upgrade = upgrade_of(facts, version("4.3"));
     CHECK(upgrade.verdict == Verdict::yes);
-    CHECK_THAT(finding(upgrade.steps.at(0).findings, "UPGRADE-SETTING").remedy,
+    CHECK_THAT(finding(upgrade.steps.at(0).findings, "UPGRADE-SETTING").remedy.text(),
                Catch::EndsWith("quorum_queue.wal_max_size_bytes = 32000000"));
 }
 
@@ -373,7 +373,7 @@ TEST_CASE("a plugin from elsewhere is not known to work until the user vouches f
     CHECK(finding(upgrade.steps.at(0).findings, "UPGRADE-PLUGIN").objects == std::vector<std::string>{"r3@h3"});
     CHECK(upgrade_of(facts, version("3.13"), {"rabbitmq_delayed_message_exchange"}).verdict == Verdict::yes);
     facts.delayed = topology::Count{50U, true};
-    CHECK_THAT(finding(upgrade_of(facts, version("3.13")).steps.at(0).findings, "UPGRADE-PLUGIN").remedy,
+    CHECK_THAT(finding(upgrade_of(facts, version("3.13")).steps.at(0).findings, "UPGRADE-PLUGIN").remedy.text(),
                Contains("deletes the messages that wait in its exchanges (now 50 delayed messages)"));
     node.plugins.reset();
     CHECK(upgrade_of(facts, version("3.13")).verdict == Verdict::unknown);
@@ -425,7 +425,7 @@ TEST_CASE("what changes without being in the way is a warning", "[maintenance]")
     auto const upgrade = upgrade_of(facts, version("4.2"));
     CHECK(upgrade.verdict == Verdict::yes);
     auto const& found = upgrade.steps.at(0).findings;
-    CHECK_THAT(finding(found, "UPGRADE-MIRRORS").remedy, Contains(R"(--definition '{"max-length":5}')"));
+    CHECK_THAT(finding(found, "UPGRADE-MIRRORS").remedy.text(), Contains(R"(--definition '{"max-length":5}')"));
     CHECK_THAT(finding(found, "UPGRADE-DELIVERY-LIMIT").objects.at(0), Contains("orders"));
     CHECK_THAT(finding(found, "UPGRADE-MESSAGE-SIZE").evidence, Contains("16 MiB"));
     CHECK_THAT(finding(found, "UPGRADE-ERLANG").evidence, Contains("needs Erlang 27,"));
@@ -464,7 +464,7 @@ TEST_CASE("what a release refuses is found in queues, in the broker's own list, 
     auto transient = test::audited_queue("replies", "classic");
     transient.durable = false;
     facts.queues = std::vector{transient};
-    CHECK_THAT(found("UPGRADE-TRANSIENT-QUEUE").remedy, Contains("durable or exclusive"));
+    CHECK_THAT(found("UPGRADE-TRANSIENT-QUEUE").remedy.text(), Contains("durable or exclusive"));
 
     facts.deprecated_in_use = std::vector<std::string>{"amqp_address_v1"};
     CHECK_THAT(found("UPGRADE-DEPRECATED").evidence, Contains("amqp_address_v1"));
@@ -547,6 +547,6 @@ TEST_CASE("mirrors in several vhosts lead to one plan for all of them", "[mainte
     policies[1].vhost = queues[1].vhost = "shop";
     facts.policies = policies;
     facts.queues = queues;
-    CHECK_THAT(finding(upgrade_of(facts, version("4.2")).steps.at(0).findings, "UPGRADE-MIRRORS").remedy,
+    CHECK_THAT(finding(upgrade_of(facts, version("4.2")).steps.at(0).findings, "UPGRADE-MIRRORS").remedy.text(),
                Contains("--plan --all-vhosts"));
 }

@@ -209,7 +209,7 @@ TEST_CASE("where TLS fails with all nodes, the way out is not another address")
     auto client = nodes.client();
     auto const error = test::error_of([&] { client.get("/api/policies", nodes.clock.now() + 10s); });
     CHECK(error.code() == base::ExitCode::protocol);
-    CHECK_THAT(error.hint(), Catch::Contains("--cacert"));
+    CHECK_THAT(error.hint().text(), Catch::Contains("--cacert"));
 }
 
 TEST_CASE("nodes that stay silent are asked once more before that is a timeout")

@@ -147,7 +147,7 @@ TEST_CASE("a node is not removed where that cannot be undone", "[members]")
         facts.nodes.node(k_a).feature_flags["khepri_db"] = true;
         auto const stuck = forget_decision<Stuck>(facts, {.force = true});
         CHECK_THAT(stuck.reason, Contains("1 of 3 members"));
-        CHECK_THAT(stuck.remedy, Contains("rmqha failover recover --lost rabbit@b rabbit@c"));
+        CHECK_THAT(stuck.remedy.text(), Contains("rmqha failover recover --lost rabbit@b rabbit@c"));
     }
     SECTION("it runs where rmqha cannot stop it")
     {

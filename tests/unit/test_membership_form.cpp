@@ -208,7 +208,9 @@ TEST_CASE("a joiner with data is refused before any node is restarted", "[member
     auto facts = fresh_hosts();
     facts.holdings[k_c].queues = {"orders"};
     REQUIRE(planned(facts) == Lines{"stuck rabbit@c: it would lose its data: 1 queue (orders) with their messages"});
-    auto const remedy = [&] { return std::get<Stuck>(membership::prepare_step(facts, k_blueprint, "NEW", {})).remedy; };
+    auto const remedy = [&] {
+        return std::get<Stuck>(membership::prepare_step(facts, k_blueprint, "NEW", {})).remedy.text();
+    };
     CHECK_THAT(remedy(), Contains("make rabbit@c the first node"));
     facts.holdings[k_a].queues = {"mail"};
     CHECK_THAT(remedy(), !Contains("the first node"));
@@ -312,10 +314,11 @@ TEST_CASE("dissolve and recover say how to go on without a host that is gone", "
     auto const running = facts.node(k_a).running;
     kill(facts, k_c);
     facts.node(k_c).unreached = "no route to host";
-    CHECK_THAT(std::get<Stuck>(membership::dissolve_step(facts, "")).remedy, Contains("cluster forget rabbit@c"));
-    CHECK_THAT(std::get<Stuck>(recover::next_step(facts, {}, {})).remedy, Contains("--lost rabbit@c"));
+    CHECK_THAT(std::get<Stuck>(membership::dissolve_step(facts, "")).remedy.text(),
+               Contains("cluster forget rabbit@c"));
+    CHECK_THAT(std::get<Stuck>(recover::next_step(facts, {}, {})).remedy.text(), Contains("--lost rabbit@c"));
     facts.node(k_a).running = running;
-    CHECK_THAT(std::get<Stuck>(recover::next_step(facts, {}, {})).remedy, !Contains("--lost"));
+    CHECK_THAT(std::get<Stuck>(recover::next_step(facts, {}, {})).remedy.text(), !Contains("--lost"));
 }
 
 TEST_CASE("a joiner of another series is refused before any node is restarted", "[members]")

@@ -164,7 +164,7 @@ TEST_CASE("a file that cannot be a checkpoint is left as it is")
     std::string const notes = folder / "notes";
     base::write_file(notes, "my notes\n");
     CHECK(failure(notes).code() == base::ExitCode::data);
-    CHECK_THAT(failure(notes).hint(), Catch::Contains("if \"" + notes + "\" was a checkpoint"));
+    CHECK_THAT(failure(notes).hint().text(), Catch::Contains("if \"" + notes + "\" was a checkpoint"));
     CHECK(base::read_file(notes) == "my notes\n");
     base::write_file(notes, "");
     CHECK(failure(notes).code() == base::ExitCode::data);
@@ -348,6 +348,6 @@ TEST_CASE("another input is refused before anything is sent")
     auto const error = error_of([&] { lines.publish(cluster); });
     CHECK(error.code() == base::ExitCode::data);
     CHECK_THAT(error.what(), Catch::Contains("the input is different or shorter"));
-    CHECK_THAT(error.hint(), Catch::Contains("to start over"));
+    CHECK_THAT(error.hint().text(), Catch::Contains("to start over"));
     CHECK(cluster.broker->published.size() == 30);
 }

@@ -497,7 +497,7 @@ TEST_CASE("a queue that does not answer is not taken for an empty one")
         FAIL_CHECK("no error");
     } catch (base::Error const& error) {
         CHECK(error.code() == base::ExitCode::timeout);
-        CHECK_THAT(error.hint(), Catch::Contains("no leader"));
+        CHECK_THAT(error.hint().text(), Catch::Contains("no leader"));
     }
 }
 

@@ -150,7 +150,7 @@ TEST_CASE("what a full disk does not take is kept in another file, which is name
             file.sync();
             FAIL("synced");
         } catch (base::Error const& error) {
-            hint = error.hint();
+            hint = error.hint().text();
         }
     }
     std::filesystem::path const rest = std::filesystem::directory_iterator(other.path())->path();

@@ -15,7 +15,7 @@ std::string refusal_of(std::string const& text)
         parse_header(text);
     } catch (base::Error const& error) {
         CHECK(error.code() == base::ExitCode::usage);
-        CHECK_THAT(error.hint(), Catch::Contains("NAME:TYPE=VALUE"));
+        CHECK_THAT(error.hint().text(), Catch::Contains("NAME:TYPE=VALUE"));
         return error.what();
     }
     return "accepted";

@@ -49,7 +49,7 @@ TEST_CASE("columns come in the order in which they are chosen", "[output]")
     auto list = list_of("orders", Field::number("-1", "-1"));
     list.choose({"MEMORY", "on_node", "messages"});
     CHECK(list.csv(true) == "memory,on-node,messages\n2048,a,-1\n");
-    CHECK(test::error_of([&] { list.choose({"mesages"}); }).hint().ends_with(R"(Did you mean "messages"?)"));
+    CHECK(test::error_of([&] { list.choose({"mesages"}); }).hint().text().ends_with(R"(Did you mean "messages"?)"));
 }
 
 TEST_CASE("names stay text in CSV and in bare values", "[output]")

@@ -46,7 +46,7 @@ TEST_CASE("a mode without what it needs, or with what it does not take, is wrong
 TEST_CASE("the advice asks for an odd number of members, at least three, and quotes for the shell")
 {
     auto const advice = [](Mirroring const& mirroring) {
-        return policy::quorum_advice(mirroring, {.name = "ha", .pattern = "^it's"});
+        return policy::quorum_advice(mirroring, {.name = "ha", .pattern = "^it's"}).text();
     };
     CHECK_THAT(advice({.mode = "all"}), Catch::Contains("--group-size 3\n"));
     CHECK_THAT(advice({.mode = "exactly", .params = 2}), Catch::Contains("--group-size 3\n"));
@@ -57,8 +57,11 @@ TEST_CASE("the advice asks for an odd number of members, at least three, and quo
 
 TEST_CASE("each command of the advice names cluster and vhost")
 {
-    auto const advice = policy::quorum_advice(
-        {.mode = "all"}, {.name = "ha", .pattern = "", .cluster_flags = {"--context", "prod", "--vhost", "tenant a"}});
+    auto const advice =
+        policy::quorum_advice(
+            {.mode = "all"},
+            {.name = "ha", .pattern = "", .cluster_flags = {"--context", "prod", "--vhost", "tenant a"}})
+            .text();
     CHECK_THAT(advice, Catch::Contains("--group-size 3 --context prod --vhost 'tenant a'\n"));
     CHECK_THAT(advice, Catch::EndsWith("--apply-to quorum_queues --context prod --vhost 'tenant a'"));
 }

@@ -24,7 +24,7 @@ TEST_CASE("what the broker would refuse stops all changes, and what is deleted d
     } catch (base::Error const& error) {
         CHECK(error.code() == base::ExitCode::data);
         CHECK(error.what() == std::string(R"(policy "ha" in vhost "/": ha-mode is supported up to RabbitMQ 3.13)"));
-        CHECK_THAT(error.hint(), Catch::Contains("quorum queues"));
+        CHECK_THAT(error.hint().text(), Catch::Contains("quorum queues"));
     }
 }
 

@@ -235,7 +235,7 @@ TEST_CASE("a wait ends when its counters only go round, and lasts while they ris
     world.diagnosis = [](std::string const& node) { return node + " is in a loop\n"; };
     auto const stuck = procedure::run(work, world).stuck;
     REQUIRE(stuck.has_value() == (period == 7));
-    CHECK((!stuck || stuck->remedy.starts_with("rabbit@a is in a loop")));
+    CHECK((!stuck || stuck->remedy.text().starts_with("rabbit@a is in a loop")));
 }
 
 TEST_CASE("what is in doubt after a step ends the work", "[procedure]")

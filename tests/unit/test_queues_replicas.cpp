@@ -177,8 +177,9 @@ TEST_CASE("members on nodes that are down stay, and are named")
 
 TEST_CASE("other queues are no matter of repair")
 {
-    CHECK_THAT(queues::repair_of(mirrored("a", {"b"}, {}), {.running = k_abc, .members = k_abc, .target = 3}).remedy,
-               Catch::Contains("set-ha"));
+    CHECK_THAT(
+        queues::repair_of(mirrored("a", {"b"}, {}), {.running = k_abc, .members = k_abc, .target = 3}).remedy.text(),
+        Catch::Contains("set-ha"));
 }
 
 TEST_CASE("leaders are counted for every running node, and what would move")

@@ -84,7 +84,7 @@ TEST_CASE("a cluster is not called well while a node of it that was not named is
     for (auto const& wanted : {k_node, k_cluster}) {
         auto const stuck = decided<Stuck>(facts, wanted);
         CHECK(stuck.node == k_c);
-        CHECK_THAT(stuck.remedy, Catch::StartsWith("Name all nodes"));
+        CHECK_THAT(stuck.remedy.text(), Catch::StartsWith("Name all nodes"));
     }
 }
 
@@ -113,7 +113,7 @@ TEST_CASE("a node in maintenance is brought back when it is named, and else told
     }
     CHECK(foreseen(facts, k_node) == Codes{"revive rabbit@b", "rebalance rabbit@a"});
     CHECK(foreseen(facts, {.node = k_a}).empty());
-    CHECK_THAT(decided<Stuck>(facts, k_cluster).remedy, Catch::EndsWith("rmqha failover recover rabbit@b"));
+    CHECK_THAT(decided<Stuck>(facts, k_cluster).remedy.text(), Catch::EndsWith("rmqha failover recover rabbit@b"));
 }
 
 TEST_CASE("what an interrupted recovery left to do is foreseen", "[recover]")
@@ -137,7 +137,7 @@ TEST_CASE("nodes that take clients are not called lost, whatever their hosts do 
         wanted.seen = {k_a, k_b, k_c};
         auto const stuck = decided<Stuck>(facts, wanted);
         CHECK_THAT(stuck.reason, Catch::Contains("accepting clients") && Catch::Contains("permission denied"));
-        CHECK_THAT(stuck.remedy, !Catch::Contains("--lost") && !Catch::Contains("force"));
+        CHECK_THAT(stuck.remedy.text(), !Catch::Contains("--lost") && !Catch::Contains("force"));
     }
 }
 
@@ -147,9 +147,9 @@ TEST_CASE("no backup is asked for while a node that was not named may have what 
     std::erase_if(facts.nodes, [](auto const& node) { return node.name != k_b; });
     auto const tried = started(facts, k_b);
     fail_boot(facts, k_b, Kind::database_corrupt);
-    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy, Catch::Contains("rabbit@a is missing"));
+    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy.text(), Catch::Contains("rabbit@a is missing"));
     facts.node(k_b).members = {k_b};
-    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy, Catch::Contains("backup"));
+    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy.text(), Catch::Contains("backup"));
 }
 
 TEST_CASE("a node that does not run is started, and then leads its share again", "[recover]")
@@ -200,7 +200,7 @@ TEST_CASE("a node whose database is of no use is replaced, when starting it did 
     auto again = tried;
     again.add("replace", k_b, facts.node(k_b).life.booted);
     facts.node(k_b).life.booted = logs::Time(std::chrono::seconds(9));
-    CHECK_THAT(decided<Stuck>(facts, k_node, again).remedy, Catch::Contains("did not help"));
+    CHECK_THAT(decided<Stuck>(facts, k_node, again).remedy.text(), Catch::Contains("did not help"));
 }
 
 TEST_CASE("a node is not replaced while another is down that may have what only these two confirmed", "[recover]")
@@ -210,7 +210,7 @@ TEST_CASE("a node is not replaced while another is down that may have what only 
     fail_boot(facts, k_b, Kind::database_corrupt);
     kill(facts, k_a);
     facts.node(k_a).unreached = "no route to host";
-    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy, Catch::StartsWith("Start rabbit@a first"));
+    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy.text(), Catch::StartsWith("Start rabbit@a first"));
     std::erase(facts.node(k_c).members, k_b); // forgotten, though quorum queues may still count it in
     decided<Stuck>(facts, k_node, tried);
     facts.node(k_c).members = {k_b, k_c}; // the other was lost for good, and removed
@@ -284,7 +284,7 @@ TEST_CASE("what is left of a cluster is not given up for a node of it that was r
     decided<Stuck>(facts, k_cluster, tried);
 
     facts.nodes.pop_back(); // of two nodes either may be the one that was reset, or removed
-    CHECK_THAT(decided<Stuck>(facts, k_cluster, tried).remedy, Catch::Contains("Choose the node"));
+    CHECK_THAT(decided<Stuck>(facts, k_cluster, tried).remedy.text(), Catch::Contains("Choose the node"));
     CHECK_THAT(decided<Step>(facts, k_node, tried).loss, Catch::StartsWith("all data of rabbit@b"));
 }
 
@@ -301,7 +301,7 @@ TEST_CASE("what only a person can mend is said, with what to do", "[recover]")
     fail_boot(facts, k_b, kind);
     auto const stuck = decided<Stuck>(facts, k_node, tried);
     CHECK(stuck.node == k_b);
-    CHECK_THAT(stuck.remedy, Catch::Contains(remedy));
+    CHECK_THAT(stuck.remedy.text(), Catch::Contains(remedy));
     // It may have been mended since it failed: without a start nobody knows.
     CHECK(decided<Step>(facts, k_node).code == "start");
 }
@@ -313,12 +313,13 @@ TEST_CASE("a node that ends before it has a log is told by its last words", "[re
     facts.node(k_b).output = facts.node(k_b).last_words =
         "ERROR: could not bind to distribution port 25672, it is in use by another node: x@y\n";
     auto const stuck = decided<Stuck>(facts, k_node, started(facts, k_b));
-    CHECK_THAT(stuck.remedy, Catch::Contains("distribution port 25672"));
+    CHECK_THAT(stuck.remedy.text(), Catch::Contains("distribution port 25672"));
     facts.node(k_b).last_words.clear();
     facts.node(k_b).places.status_command = "systemctl status mq";
-    CHECK_THAT(decided<Stuck>(facts, k_node, started(facts, k_b)).remedy, Catch::Contains("systemctl status mq"));
+    CHECK_THAT(decided<Stuck>(facts, k_node, started(facts, k_b)).remedy.text(),
+               Catch::Contains("systemctl status mq"));
     facts.node(k_b).no_log = "permission denied";
-    CHECK_THAT(decided<Stuck>(facts, k_node, started(facts, k_b)).remedy, Catch::Contains("--runner-sudo"));
+    CHECK_THAT(decided<Stuck>(facts, k_node, started(facts, k_b)).remedy.text(), Catch::Contains("--runner-sudo"));
 }
 
 TEST_CASE("a node with another Erlang cookie gets that of the others", "[recover]")
@@ -369,12 +370,12 @@ TEST_CASE("a node that was reset does not join again while another member is dow
     kill(facts, k_c);
     facts.node(k_a).running = {k_a};
     auto const saves_first = Catch::StartsWith("rabbit@b may hold messages that exist nowhere else");
-    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, saves_first); // its queues are not known
+    CHECK_THAT(decided<Stuck>(facts, k_node).remedy.text(), saves_first); // its queues are not known
     facts.node(k_a).queues = facts.node(k_b).queues = std::vector<recover::ReplicaGroup>(1);
-    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, saves_first);
-    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, Catch::Contains("queue dump --node ADDRESS"));
+    CHECK_THAT(decided<Stuck>(facts, k_node).remedy.text(), saves_first);
+    CHECK_THAT(decided<Stuck>(facts, k_node).remedy.text(), Catch::Contains("queue dump --node ADDRESS"));
     facts.node(k_b).queues->clear();
-    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, Catch::StartsWith("Start rabbit@c first"));
+    CHECK_THAT(decided<Stuck>(facts, k_node).remedy.text(), Catch::StartsWith("Start rabbit@c first"));
     auto forced = facts;
     forced.node(k_a).gave_up = {k_c};
     CHECK(decided<Stuck>(forced, k_node).remedy ==
@@ -403,7 +404,7 @@ TEST_CASE("two nodes that were reset do not wait for each other", "[recover]")
         facts.node(reset).members = facts.node(reset).running = {reset};
     }
     facts.node(k_a).running = {k_a};
-    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, Catch::Contains("--lost rabbit@b rabbit@c"));
+    CHECK_THAT(decided<Stuck>(facts, k_node).remedy.text(), Catch::Contains("--lost rabbit@b rabbit@c"));
     facts.census->groups.clear();
     CHECK(decided<Step>(facts, k_node).code == "join");
     CHECK(decided<Step>(facts, k_cluster).code == "join");
@@ -418,7 +419,7 @@ TEST_CASE("a healthy member is not told to leave its cluster for a node that was
     }
     auto const stuck = decided<Stuck>(facts, k_node);
     CHECK(stuck.node == k_a);
-    CHECK_THAT(stuck.remedy, Catch::Contains("failover recover rabbit@a"));
+    CHECK_THAT(stuck.remedy.text(), Catch::Contains("failover recover rabbit@a"));
 }
 
 TEST_CASE("of a partition the smaller side joins the larger", "[recover]")
@@ -473,7 +474,7 @@ TEST_CASE("nodes that do not see each other are waited for, unless they say that
 
 TEST_CASE("a node cannot be recovered by itself while no other serves", "[recover]")
 {
-    CHECK_THAT(decided<Stuck>(dead_cluster({k_a, k_b, k_c}), k_node).remedy, Catch::Contains("--cluster"));
+    CHECK_THAT(decided<Stuck>(dead_cluster({k_a, k_b, k_c}), k_node).remedy.text(), Catch::Contains("--cluster"));
 }
 
 TEST_CASE("nodes that are too busy to answer are not taken for dead", "[recover]")
@@ -500,7 +501,7 @@ TEST_CASE("nodes whose tools cannot be asked are not taken for dead either", "[r
     CHECK_THAT(decided<Wait>(facts, k_node).reason, Catch::Contains("rabbit@a is running") && Catch::Contains("in time"));
     CHECK(decided<Wait>(facts, {.force_boot = true}).node == k_a);
     facts.node(k_a).no_log = "permission denied"; // waiting would not help
-    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, Catch::Contains("--runner-sudo"));
+    CHECK_THAT(decided<Stuck>(facts, k_node).remedy.text(), Catch::Contains("--runner-sudo"));
 }
 
 TEST_CASE("of a cluster that was stopped node by node the last one starts first", "[recover]")
@@ -528,7 +529,7 @@ TEST_CASE("of two clusters of one node each, the one to give up what it has must
     for (auto& node : facts.nodes) {
         node.members = node.running = {node.name};
     }
-    CHECK_THAT(decided<Stuck>(facts, k_cluster).remedy, Catch::Contains("Choose the node"));
+    CHECK_THAT(decided<Stuck>(facts, k_cluster).remedy.text(), Catch::Contains("Choose the node"));
     CHECK(decided<Step>(facts, k_node).node == k_b);
 }
 
@@ -557,7 +558,7 @@ TEST_CASE("when the node that stopped last is lost, another goes on only if that
     } else {
         fail_boot(facts, k_b, Kind::database_corrupt);
     }
-    CHECK_THAT(decided<Stuck>(facts, k_cluster, tried).remedy, Catch::Contains("--force-boot"));
+    CHECK_THAT(decided<Stuck>(facts, k_cluster, tried).remedy.text(), Catch::Contains("--force-boot"));
     Wanted const forced{.force_boot = true, .lost = left_out ? Codes{k_b} : Codes{}};
     auto const step = decided<Step>(facts, forced, tried);
     CHECK(step.code == "force-boot");
@@ -575,7 +576,7 @@ TEST_CASE("no node goes on alone while a member is not named, unless that is los
     fail_boot(facts, k_b, Kind::database_corrupt);
     auto const stuck = decided<Stuck>(facts, {.force_boot = true}, tried);
     CHECK(stuck.node == k_c);
-    CHECK_THAT(stuck.remedy, Catch::Contains("Missing: rabbit@c\n") && Catch::Contains("--lost rabbit@c"));
+    CHECK_THAT(stuck.remedy.text(), Catch::Contains("Missing: rabbit@c\n") && Catch::Contains("--lost rabbit@c"));
     CHECK(decided<Step>(facts, {.force_boot = true, .lost = {k_c}}, tried).node == k_a);
     CHECK(foreseen(facts, {.force_boot = true}).back() == "stuck rabbit@c");
 }
@@ -639,7 +640,7 @@ TEST_CASE("nodes that each wait for another are told so", "[recover]")
     facts.node(k_c).outlived_by = {k_c, k_a};
     CHECK_THAT(decided<Stuck>(facts, k_cluster).reason, Catch::Contains("do not agree"));
     std::erase_if(facts.nodes, [](auto const& node) { return node.name == k_c; });
-    CHECK_THAT(decided<Stuck>(facts, k_cluster).remedy, Catch::Contains("Missing: rabbit@c"));
+    CHECK_THAT(decided<Stuck>(facts, k_cluster).remedy.text(), Catch::Contains("Missing: rabbit@c"));
 }
 
 TEST_CASE("no node goes on alone while the host of another is not reached: that one may serve", "[recover]")
@@ -656,7 +657,7 @@ TEST_CASE("no node goes on alone while the host of another is not reached: that 
         auto const stuck = decided<Stuck>(facts, wanted);
         CHECK(stuck.node == k_a);
         CHECK(stuck.reason == "permission denied");
-        CHECK_THAT(stuck.remedy, Catch::Contains("may still be running") && !Catch::Contains("--force-boot"));
+        CHECK_THAT(stuck.remedy.text(), Catch::Contains("may still be running") && !Catch::Contains("--force-boot"));
     }
     CHECK(decided<Step>(facts, {.force_boot = true, .lost = {k_a, k_c}}).node == k_b);
 }
@@ -674,8 +675,8 @@ TEST_CASE("Khepri does without a minority", "[recover]")
     facts.node(k_c).process = ProcessState::running;
     auto const stuck = decided<Stuck>(facts, {.force_boot = true}, started(facts, k_c));
     CHECK(stuck.node == k_a);
-    CHECK_THAT(stuck.remedy, Catch::Contains("--force-boot is for Mnesia only"));
-    CHECK_THAT(stuck.remedy, Catch::EndsWith("rmqha failover recover --lost rabbit@a rabbit@b"));
+    CHECK_THAT(stuck.remedy.text(), Catch::Contains("--force-boot is for Mnesia only"));
+    CHECK_THAT(stuck.remedy.text(), Catch::EndsWith("rmqha failover recover --lost rabbit@a rabbit@b"));
 }
 
 TEST_CASE("nodes that cannot be helped do not keep the others from being started", "[recover]")
@@ -699,7 +700,7 @@ TEST_CASE("a member that is lost keeps no recovery from its end, and is then to 
     facts = well_cluster();
     kill(facts, k_c);
     facts.node(k_c).unreached = "no route to host";
-    CHECK_THAT(decided<Stuck>(facts, wanted).remedy, Catch::EndsWith("rmqha failover recover --lost rabbit@c"));
+    CHECK_THAT(decided<Stuck>(facts, wanted).remedy.text(), Catch::EndsWith("rmqha failover recover --lost rabbit@c"));
     for (auto const* const peer : {k_a, k_b}) {
         std::erase(facts.node(peer).members, k_c);
     }
@@ -753,16 +754,16 @@ TEST_CASE("a boot that fails for another reason has a way out", "[recover]")
     auto facts = well_cluster();
     auto const tried = started(facts, k_b);
     fail_boot(facts, k_b, Kind::boot_failed);
-    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy, Catch::EndsWith("recover rabbit@b --replace"));
+    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy.text(), Catch::EndsWith("recover rabbit@b --replace"));
     CHECK(foreseen(facts, {.node = k_b, .rebalance = false, .replace = true}) ==
           Codes{"replace rabbit@b", "join rabbit@b", "grow rabbit@b"});
     auto replaced = tried;
     replaced.emptied.insert(k_b);
-    CHECK_THAT(decided<Stuck>(facts, k_node, replaced).remedy, !Catch::Contains("--replace"));
+    CHECK_THAT(decided<Stuck>(facts, k_node, replaced).remedy.text(), !Catch::Contains("--replace"));
     auto& life = facts.node(k_b).life;
     life.version = "4.2.5";
     life.served_version = "3.13.7";
-    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy, Catch::Contains("install RabbitMQ 3.13.7 again"));
+    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy.text(), Catch::Contains("install RabbitMQ 3.13.7 again"));
     life.has_schema_conflict = true;
     CHECK(decided<Step>(facts, k_node, tried).code == "replace");
 

@@ -14,16 +14,17 @@ TEST_CASE("a recovery synchronises short queues, waits for busy ones, and names 
     CHECK(std::holds_alternative<recover::Done>(recover::foreseen_steps(facts, {}, {}).back()));
     recover::Tried thrice;
     thrice.counts[{"sync", facts.nodes.front().name}] = 3;
-    CHECK_THAT(std::get<recover::Stuck>(recover::next_step(facts, {}, thrice)).remedy,
+    CHECK_THAT(std::get<recover::Stuck>(recover::next_step(facts, {}, thrice)).remedy.text(),
                Catch::Contains("had no effect"));
     queue.bytes = recover::UnsyncedQueue::k_most_bytes + 1;
-    CHECK_THAT(std::get<recover::Stuck>(next()).remedy, Catch::Contains("choose the time"));
+    CHECK_THAT(std::get<recover::Stuck>(next()).remedy.text(), Catch::Contains("choose the time"));
     queue.bytes = 0;
     queue.messages.reset();
     CHECK(std::holds_alternative<recover::Wait>(next()));
     queue.messages = recover::UnsyncedQueue::k_most_messages + 1;
     REQUIRE(std::holds_alternative<recover::Stuck>(next()));
-    CHECK_THAT(std::get<recover::Stuck>(next()).remedy, Catch::Contains("rmqha queue sync --vhost shop -- carts"));
+    CHECK_THAT(std::get<recover::Stuck>(next()).remedy.text(),
+               Catch::Contains("rmqha queue sync --vhost shop -- carts"));
     queue.has_synced_mirror = true;
     CHECK(std::holds_alternative<recover::Done>(next()));
 }
@@ -77,5 +78,6 @@ TEST_CASE("a queue on a node that was not named is reported", "[recover]")
     facts.census->groups.push_back({.kind = recover::ReplicaGroup::Kind::classic, .members = {{.node = test::k_c}}});
     CHECK(std::get<recover::Wait>(recover::next_step(facts, {}, {})).node == test::k_a); // one that can be looked at
     facts.census->groups.back().members.front().node = "rabbit@former";
-    CHECK_THAT(std::get<recover::Stuck>(recover::next_step(facts, {}, {})).remedy, Catch::Contains("queue delete"));
+    CHECK_THAT(std::get<recover::Stuck>(recover::next_step(facts, {}, {})).remedy.text(),
+               Catch::Contains("queue delete"));
 }

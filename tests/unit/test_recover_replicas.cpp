@@ -141,7 +141,7 @@ TEST_CASE("a queue whose only replica has no leader is named with the way out", 
     facts.settled = true;
     facts.census->groups = {group_on(ReplicaGroup::Kind::quorum, {k_a})};
     facts.census->groups.front().members.front().state = Replica::State::follower;
-    CHECK_THAT(next_is<recover::Stuck>(facts).remedy, Contains("rmqha queue delete --vhost / -- q"));
+    CHECK_THAT(next_is<recover::Stuck>(facts).remedy.text(), Contains("rmqha queue delete --vhost / -- q"));
 }
 
 TEST_CASE("with Khepri, empty nodes are not started when they were the majority", "[recover]")
@@ -157,7 +157,7 @@ TEST_CASE("with Khepri, empty nodes are not started when they were the majority"
     wipe(k_b);
     CHECK_THAT(next_is<recover::Step>(facts).reason, Contains("has no data in /data/rabbit@b"));
     wipe(k_c);
-    CHECK_THAT(next_is<recover::Stuck>(facts).remedy, Contains("--lost rabbit@b rabbit@c"));
+    CHECK_THAT(next_is<recover::Stuck>(facts).remedy.text(), Contains("--lost rabbit@b rabbit@c"));
 }
 
 TEST_CASE("replicas that could not be checked are not taken for complete", "[recover]")
@@ -234,7 +234,7 @@ TEST_CASE("nodes that were given up return only empty, and after the survivor", 
     SECTION("they were given up by hand")
     {
         facts.node(k_a).gave_up.clear();
-        CHECK_THAT(next_is<recover::Stuck>(facts).remedy, Contains("--lost rabbit@b"));
+        CHECK_THAT(next_is<recover::Stuck>(facts).remedy.text(), Contains("--lost rabbit@b"));
     }
 }
 
@@ -258,7 +258,7 @@ TEST_CASE("a given-up node that is a member again is replaced, unless its databa
     CHECK_THAT(next_is<recover::Step>(facts, {}).reason, Contains("may have rejoined with its old data"));
     facts.node(k_b).data_age = std::chrono::seconds(90);
     CHECK(plan_for(facts).front() == "replace rabbit@b");
-    CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_c}).remedy, Contains("--cluster"));
+    CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_c}).remedy.text(), Contains("--cluster"));
     facts.node(k_b).data_age = std::chrono::seconds(30);
     CHECK(plan_for(facts).front() == "readmit rabbit@a");
 }
@@ -281,7 +281,7 @@ TEST_CASE("a container in a crash loop is judged by its last failed boot", "[rec
         CHECK(command.offline == in_container);
     }
     node.life.earlier_trouble.reset();
-    CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_b}).remedy, Contains("inspect rabbit@b"));
+    CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_b}).remedy.text(), Contains("inspect rabbit@b"));
     node.supervision->out_of_memory = true;
     CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_b}).reason, Contains("memory"));
 }
@@ -300,7 +300,7 @@ TEST_CASE("no command is run in a pod after it was stopped", "[recover]")
     node.container->discard_data = {"kubectl delete pvc data-b"};
     CHECK(plan_for(facts, {.node = k_b}) == StepNames{"forget rabbit@b", "stuck rabbit@b"});
     facts.node(k_a).members = facts.node(k_c).members = {k_a, k_c};
-    CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_b}).remedy, Contains("kubectl delete pvc data-b"));
+    CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_b}).remedy.text(), Contains("kubectl delete pvc data-b"));
     node.cookie = "other";
-    CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_b}).remedy, Contains("Secret"));
+    CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_b}).remedy.text(), Contains("Secret"));
 }

@@ -197,7 +197,7 @@ TEST_CASE("a node that has lost its data is no survivor", "[recover]")
         for (auto const& options : {k_two_lost, recover::RescueOptions{.lost = {k_c}}}) {
             auto const stuck = rescue_does<recover::Stuck>(facts, options);
             CHECK(stuck.node == k_a);
-            CHECK_THAT(stuck.remedy, Contains("add the node to --lost"));
+            CHECK_THAT(stuck.remedy.text(), Contains("add the node to --lost"));
         }
         CHECK(rescue_does<recover::Step>(facts, {.lost = {k_a, k_c}}).node == k_b);
         emptied.has_data = true; // Khepri's files name no members
@@ -217,7 +217,7 @@ TEST_CASE("a node that has lost its data is no survivor", "[recover]")
         emptied.members = {k_a};
         auto const stuck = rescue_does<recover::Stuck>(facts, {.lost = {k_c}});
         CHECK(stuck.node == k_a);
-        CHECK_THAT(stuck.remedy, Contains("add it to --lost") && Contains("add rabbit@b instead"));
+        CHECK_THAT(stuck.remedy.text(), Contains("add it to --lost") && Contains("add rabbit@b instead"));
     }
     SECTION("it runs in a new cluster")
     {
@@ -226,9 +226,10 @@ TEST_CASE("a node that has lost its data is no survivor", "[recover]")
         emptied.queues.emplace();
         auto const stuck = rescue_does<recover::Stuck>(facts, {.lost = {k_c}});
         CHECK(stuck.node == k_a);
-        CHECK_THAT(stuck.remedy, Contains("Do not reset rabbit@b") && Catch::EndsWith("--cluster --lost rabbit@c"));
+        CHECK_THAT(stuck.remedy.text(),
+                   Contains("Do not reset rabbit@b") && Catch::EndsWith("--cluster --lost rabbit@c"));
         auto const advice = [&](std::vector<std::string> const& lost) {
-            return std::get<recover::Stuck>(recover::next_step(facts, {.lost = lost}, {})).remedy;
+            return std::get<recover::Stuck>(recover::next_step(facts, {.lost = lost}, {})).remedy.text();
         };
         CHECK_THAT(advice({k_c}), Contains("Do not reset rabbit@b. ") && Contains("--lost rabbit@a rabbit@c\n"));
         CHECK_THAT(advice({k_b, k_c}), Contains("Stop rabbit@a, ") && Contains("--lost rabbit@a\n"));

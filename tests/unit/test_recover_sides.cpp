@@ -89,7 +89,7 @@ std::string advice_of(recover::Facts const& facts, recover::Wanted const& wanted
     REQUIRE(std::holds_alternative<recover::Stuck>(decision));
     auto const& stuck = std::get<recover::Stuck>(decision);
     CHECK(stuck.commands.empty());
-    return stuck.reason + "\n" + stuck.remedy;
+    return stuck.reason + "\n" + stuck.remedy.text();
 }
 
 } // namespace
@@ -373,7 +373,7 @@ TEST_CASE("lost replicas are judged only if all their nodes are named", "[recove
     facts.nodes.pop_back();
     auto const stuck = recover::stuck_at_lost_replicas(facts).value_or(recover::Stuck{});
     CHECK(stuck.node == k_c);
-    CHECK_THAT(stuck.remedy, Contains("Name all nodes"));
+    CHECK_THAT(stuck.remedy.text(), Contains("Name all nodes"));
 }
 
 TEST_CASE("a dry run keeps the pods that it has waited for", "[recover]")
@@ -524,7 +524,8 @@ TEST_CASE("with a member away, the queues of an emptied node are saved before it
     emptied.queues->front().name = "late";
     facts.node(k_b).cluster_id = "old";
     facts.node(k_b).data_age = 24h;
-    auto const advice = advice_of(facts, {.node = GENERATE(std::string(), k_a), .node_options = {{k_a, "--node a"}}});
+    auto const advice =
+        advice_of(facts, {.node = GENERATE(std::string(), k_a), .node_options = {{k_a, {"--node", "a"}}}});
     REQUIRE_THAT(advice, Contains("Stop rabbit@a.") && Contains("--lost rabbit@a rabbit@c"));
     CHECK(advice.find("rmqha queue dump --node a --vhost /") < advice.find("Stop rabbit@a."));
     CHECK_THAT(advice, Contains("rabbitmqctl add_user") && Contains("rmqha queue load FILE"));
@@ -566,7 +567,7 @@ TEST_CASE("--lost warns of the messages on a node that serves apart from the sur
 {
     auto facts = test::well_cluster();
     auto const remedy = [&] {
-        return std::get<recover::Stuck>(recover::rescue_step(facts, {.lost = {k_a, k_b}}, {})).remedy;
+        return std::get<recover::Stuck>(recover::rescue_step(facts, {.lost = {k_a, k_b}}, {})).remedy.text();
     };
     CHECK_THAT(remedy(), !Contains("queue dump"));
     facts.node(k_c).running = {k_c};

@@ -516,7 +516,7 @@ TEST_CASE("what docker or kubectl fails with is told from what the program in th
     docker.answer("", "Error response from daemon: No such container: mq-0\n", 1);
     auto const missing = test::error_of([&] { docker.run({"program"}); });
     CHECK(missing.what() == k_pod_node + ": Error response from daemon: No such container: mq-0");
-    CHECK_THAT(missing.hint(), Contains("--runner-container"));
+    CHECK_THAT(missing.hint().text(), Contains("--runner-container"));
     docker.answer("", "permission denied while trying to connect to the Docker daemon socket\n", 1);
     CHECK(test::error_of([&] { docker.state(); }).code() == base::ExitCode::denied);
 
@@ -527,6 +527,6 @@ TEST_CASE("what docker or kubectl fails with is told from what the program in th
     pod.answer("", "cat: /a: No such file or directory\ncommand terminated with exit code 1\n", 1);
     CHECK(test::error_of([&] { pod.read("/a", UINT64_MAX); }).code() == base::ExitCode::data);
     pod.answer("", "Error from server (NotFound): pods \"mq-0\" not found\n", 1);
-    CHECK_THAT(test::error_of([&] { pod.run({"true"}); }).hint(), Contains("--runner-namespace"));
+    CHECK_THAT(test::error_of([&] { pod.run({"true"}); }).hint().text(), Contains("--runner-namespace"));
     CHECK(test::error_of([&] { pod.runner()->describe("rabbit@-it", Lines{"true"}); }).code() == base::ExitCode::data);
 }

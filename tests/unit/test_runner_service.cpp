@@ -74,7 +74,7 @@ TEST_CASE("a node without systemd is started by the user's command, and its proc
     host.own.start.clear(); // it runs, whoever has started it
     CHECK(host.state() == ProcessState::paused);
     auto const error = test::error_of([&] { host.act(Act::start); });
-    CHECK_THAT(error.hint(), Catch::Contains("--runner-start"));
+    CHECK_THAT(error.hint().text(), Catch::Contains("--runner-start"));
 
     host.own.start = host.own_start();
     host.act(Act::stop);

@@ -141,5 +141,5 @@ TEST_CASE("what ssh says is put as a reason, a code and a way out", "[runner]")
     auto const error = failure(row.said);
     CHECK(error.what() == std::string("rabbit@a: ssh ops@a: ") + row.reason);
     CHECK(error.code() == row.code);
-    CHECK_THAT(error.hint(), Catch::Contains(row.hint));
+    CHECK_THAT(error.hint().text(), Catch::Contains(row.hint));
 }

@@ -95,7 +95,7 @@ TEST_CASE("some node must be left")
     auto single = test::stop_facts();
     single.snapshot.nodes.resize(1);
     single.snapshot.running = {single.snapshot.nodes.front().name};
-    CHECK(the("STOP-NO-NODE-LEFT", of_cluster(single, k_r1)).remedy.starts_with("a single node"));
+    CHECK(the("STOP-NO-NODE-LEFT", of_cluster(single, k_r1)).remedy.text().starts_with("a single node"));
     auto const one = the("STOP-NO-NODE-LEFT", of_cluster(test::stop_facts(), k_all));
     CHECK(one.severity == Severity::critical);
 }
@@ -141,7 +141,7 @@ TEST_CASE("with Mnesia a minority goes on, unless it pauses itself")
     facts.partition_handling.reset();
     one = the(safety::k_partition_handling, of_cluster(facts, k_two));
     CHECK(one.severity == Severity::unknown);
-    CHECK_THAT(one.remedy, Contains("--environment"));
+    CHECK_THAT(one.remedy.text(), Contains("--environment"));
 }
 
 TEST_CASE("streams need a majority of nodes for their coordinator, with Mnesia too")

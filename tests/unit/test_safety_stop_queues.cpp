@@ -67,7 +67,7 @@ TEST_CASE("a quorum queue that would have fewer members online than a majority i
     CHECK(one.left == 1U);
     CHECK(one.needed == 2U);
     CHECK(one.reason == "1 of 3 members would be left online, majority is 2");
-    CHECK_THAT(one.remedy, Contains("one after the other"));
+    CHECK_THAT(one.remedy.text(), Contains("one after the other"));
 }
 
 TEST_CASE("members that are down, or that run without being online, count as gone already")
@@ -100,7 +100,7 @@ TEST_CASE("a queue whose members have all died on nodes that run is no reason to
     queue_of(facts).online = Names{};
     auto const one = the("STOP-QUEUE-MAJORITY", facts, k_first);
     CHECK(one.reason == "it has no majority now: 0 of 3 members online, 0 would be left");
-    CHECK_THAT(one.remedy, Catch::StartsWith("restart the nodes whose members are offline, one at a time"));
+    CHECK_THAT(one.remedy.text(), Catch::StartsWith("restart the nodes whose members are offline, one at a time"));
 }
 
 TEST_CASE("whether a quorum queue without a leader bears the stop is not known, unless it cannot")
@@ -191,7 +191,7 @@ TEST_CASE("a mirrored queue that would lose its last synchronised copy is named"
     CHECK(one.remedy == "add or bring back nodes for its mirrors");
     queue_of(facts).mirrors = Names{"r2@h2"};
     queue_of(facts).synchronised_mirrors = {"r2@h2"};
-    CHECK_THAT(the("STOP-LAST-MIRROR", facts, k_r1_r2).remedy, Contains("one after the other"));
+    CHECK_THAT(the("STOP-LAST-MIRROR", facts, k_r1_r2).remedy.text(), Contains("one after the other"));
 }
 
 TEST_CASE("a mirrored queue whose policy asks for one copy is one without a replica")

@@ -65,7 +65,7 @@ TEST_CASE("a refusal names the subject and the node, and has the exit code of it
     auto const login = refusal(401, R"({"error":"not_authorized"})");
     CHECK(login.code() == base::ExitCode::denied);
     CHECK(std::string(login.what()) == "vhosts: 127.0.0.1:1 answered: user or password refused");
-    CHECK_THAT(login.hint(), Catch::Contains("--password-file"));
+    CHECK_THAT(login.hint().text(), Catch::Contains("--password-file"));
 
     auto const tag = refusal(401, R"({"error":"not_authorised","reason":"Not monitor user"})");
     CHECK(tag.code() == base::ExitCode::denied);

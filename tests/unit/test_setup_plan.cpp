@@ -80,11 +80,11 @@ TEST_CASE("what cannot be changed is an obstacle, or replaced with its bindings"
     REQUIRE(stuck.obstacles.size() == 1);
     CHECK(stuck.obstacles.front().object == "queue \"q\" in vhost \"/\"");
     CHECK(stuck.obstacles.front().reason == "cannot be changed: type \"classic\" -> \"quorum\"");
-    CHECK_THAT(stuck.obstacles.front().way, Catch::Contains("--replace"));
-    CHECK_THAT(stuck.obstacles.front().way, Catch::Contains("queue migrate"));
+    CHECK_THAT(stuck.obstacles.front().way.text(), Catch::Contains("--replace"));
+    CHECK_THAT(stuck.obstacles.front().way.text(), Catch::Contains("queue migrate"));
     auto const limited =
         plan("vhosts = [\"/\"]\nqueues = [{ name = \"q\", arguments = { x-max-length = 77 } }]", k_shop);
-    CHECK_THAT(limited.obstacles.at(0).way, Catch::Contains("queue move") && !Catch::Contains("migrate"));
+    CHECK_THAT(limited.obstacles.at(0).way.text(), Catch::Contains("queue move") && !Catch::Contains("migrate"));
     auto const replaced = plan(wanted, k_shop, {.replace = true});
     CHECK(changes_in(replaced) == std::vector<std::string>{"replace queue \"q\" in vhost \"/\""});
     REQUIRE(replaced.lost.size() == 1);
@@ -379,7 +379,7 @@ TEST_CASE("what takes a plugin that is not enabled is no change, but an obstacle
                                    R"(make binding of queue "q" to exchange "plain" with key "" in vhost "/")"});
     CHECK(changes.empty());
     std::vector<std::string> ways;
-    std::ranges::transform(refused.obstacles, std::back_inserter(ways), &setup::Obstacle::way);
+    std::ranges::transform(refused.obstacles, std::back_inserter(ways), [](auto const& one) { return one.way.text(); });
     std::string const enable = "Enable it on every node: rabbitmq-plugins enable ";
     CHECK(ways == std::vector<std::string>{enable + "rabbitmq_shovel", enable + "rabbitmq_delayed_message_exchange",
                                            "Run the same command again later.", enable + "rabbitmq_federation"});

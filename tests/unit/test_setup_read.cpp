@@ -25,7 +25,7 @@ std::string refusal(std::string const& text)
 {
     auto const error = test::error_of([&] { setup::expanded(toml(text), {}); });
     CHECK(error.code() == base::ExitCode::data);
-    return std::string(error.what()) + " | " + error.hint();
+    return std::string(error.what()) + " | " + error.hint().text();
 }
 
 /// The one object of this kind.
@@ -138,7 +138,7 @@ arguments = { x-max-length = "${size:number}" }
     CHECK(queue.fields.at("arguments") == R"({"x-max-length":7})");
     auto const error = test::error_of([&] { toml(text, {{"sit", {"eu"}}, {"size", {"7"}}}); });
     CHECK(std::string(error.what()) == "/etc/s.toml:2: queue 1: variable \"site\" is not set");
-    CHECK_THAT(error.hint(), Catch::EndsWith("Did you mean \"sit\"?"));
+    CHECK_THAT(error.hint().text(), Catch::EndsWith("Did you mean \"sit\"?"));
     CHECK_THAT(test::error_of([&] {
                    toml(text, {{"site", {"eu"}}, {"size", {"x"}}});
                }).what(),

@@ -92,7 +92,7 @@ TEST_CASE("errors in a file quote no password", "[setup]")
             setup::parse_setup(file.second, {.path = file.first, .variables = {{"s", {"HIDE", true}}}});
         });
         CHECK(error.code() == base::ExitCode::data);
-        CHECK_THAT(error.what() + error.hint(), !Catch::Contains("HID"));
+        CHECK_THAT(error.what() + error.hint().text(), !Catch::Contains("HID"));
     }
 }
 

@@ -305,7 +305,7 @@ TEST_CASE("a site that is down, given up or in use is a finding, and so is a que
         auto status = healthy_pair();
         change(status);
         auto const findings = site::findings_of(status, limits);
-        return findings.empty() ? "" : findings.front().code + ": " + findings.front().remedy;
+        return findings.empty() ? "" : findings.front().code + ": " + findings.front().remedy.text();
     };
     using Catch::Contains;
     using Catch::StartsWith;

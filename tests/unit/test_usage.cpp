@@ -96,8 +96,9 @@ TEST_CASE("binaries are put down to the messages that queues keep in memory", "[
         .key = {"/", "jobs"}, .type = "quorum", .ready = 30U, .unacknowledged = 10U, .bytes = 100 * k_mib};
     CHECK(causes_in(busy_node({queue})) == "backlog 75, unacknowledged 25");
     auto const causes = usage::memory_causes(busy_node({queue}), "a");
-    CHECK_THAT(causes.at(0).remedy, Contains("queue purge") && Contains("--save") && Contains("force_roll_over"));
-    CHECK_THAT(causes.at(1).remedy, Contains("client close --vhost / --queue jobs"));
+    CHECK_THAT(causes.at(0).remedy.text(),
+               Contains("queue purge") && Contains("--save") && Contains("force_roll_over"));
+    CHECK_THAT(causes.at(1).remedy.text(), Contains("client close --vhost / --queue jobs"));
 
     queue.type = "classic"; // its backlog is on disk
     CHECK(causes_in(busy_node({queue})) == "binaries 75, unacknowledged 25");
@@ -125,7 +126,7 @@ TEST_CASE("the client with the most connections and channels is named for memory
     auto const causes = usage::descriptor_causes(facts, "a");
     REQUIRE(causes.size() == 1);
     CHECK(causes.front().amount == 800);
-    CHECK_THAT(causes.front().remedy, Contains("LimitNOFILE") && Contains("--of-user leaky"));
+    CHECK_THAT(causes.front().remedy.text(), Contains("LimitNOFILE") && Contains("--of-user leaky"));
     facts.nodes.front().fds_used.reset();
     CHECK(usage::descriptor_causes(facts, "a").empty());
 }
@@ -140,7 +141,7 @@ TEST_CASE("queues that are left behind form a family by the beginning of their n
     facts.nodes.front().memory = {{"queue_procs", 20 * k_mib}};
     CHECK(usage::unused_families(facts).at(0).prefix == family);
     CHECK(causes_in(facts) == "queues 20");
-    CHECK_THAT(usage::memory_causes(facts, "a").front().remedy,
+    CHECK_THAT(usage::memory_causes(facts, "a").front().remedy.text(),
                Contains(pattern) && Contains("--if-empty --if-unused"));
     facts.queues.pop_back();
     CHECK(usage::unused_families(facts).empty());

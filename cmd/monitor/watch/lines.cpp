@@ -1,6 +1,7 @@
 #include "cmd/monitor/watch/parts.hpp"
 #include "cmd/page/parts.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/table.hpp"
 #include "output/text.hpp"
@@ -67,11 +68,11 @@ void add_lines(std::vector<std::string>& lines, std::string const& text)
 }
 
 /// The screen would cut off a command that is longer than a line.
-void add_remedy(std::vector<std::string>& lines, std::string const& remedy, int columns)
+void add_remedy(std::vector<std::string>& lines, base::Advice const& remedy, int columns)
 {
     std::vector<std::string> whole;
-    add_lines(whole, std::string(k_finding_indent, ' ') +
-                         wrapped("→ next: " + output::escaped(remedy), columns, k_finding_indent + 2));
+    auto text = next_step_lines(remedy, columns, k_finding_indent);
+    add_lines(whole, text.substr(0, text.size() - 1));
     for (auto const& line : whole) {
         auto const parts = output::display_width(line) > columns ? output::wrap(line, columns) : std::vector{line};
         lines.insert(lines.end(), parts.begin(), parts.end());

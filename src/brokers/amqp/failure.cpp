@@ -65,7 +65,7 @@ bool is_consumer_timeout(std::string_view text)
 }
 
 /// What to do where a queue is of another kind than the consumer took it for.
-std::string hint_on_kind(std::string_view text)
+base::Advice hint_on_kind(std::string_view text)
 {
     if (contains(text, "invalid arg 'x-stream-offset'")) {
         return "The queue is not a stream: omit --offset; it delivers its oldest message first.";
@@ -126,20 +126,20 @@ Retry retry_of(FailureKind kind)
 
 } // namespace
 
-Failure::Failure(FailureKind kind, std::string const& reason, std::uint16_t reply_code, std::string hint)
+Failure::Failure(FailureKind kind, std::string const& reason, std::uint16_t reply_code, base::Advice hint)
     : Failure(kind, reason, reply_code, std::move(hint),
               reply_code == 0 ? retry_of(kind)
                               : retry_of_close(kind == FailureKind::channel_closed, reply_code, reason))
 {
 }
 
-Failure::Failure(Cause cause, std::string const& reason, std::string hint)
+Failure::Failure(Cause cause, std::string const& reason, base::Advice hint)
     : Failure(FailureKind::tls, reason, 0, std::move(hint))
 {
     m_cause = cause;
 }
 
-Failure::Failure(FailureKind kind, std::string const& reason, std::uint16_t reply_code, std::string hint, Retry retry)
+Failure::Failure(FailureKind kind, std::string const& reason, std::uint16_t reply_code, base::Advice hint, Retry retry)
     : Error(exit_code_of(kind, reply_code, retry), reason, std::move(hint)),
       m_kind(kind),
       m_reply_code(reply_code),
@@ -175,7 +175,8 @@ Failure failure_of_close(bool on_channel, std::uint16_t reply_code, std::string 
                                : "The vhost may be running on another node; check the log of this one."};
     }
     if (reply_code == 530) {
-        return {FailureKind::denied, text, reply_code, "Check --vhost and the user's permissions in it: rmqha setup list permissions"};
+        return {FailureKind::denied, text, reply_code,
+                "Check --vhost and the user's permissions in it: " + base::command("rmqha setup list permissions")};
     }
     return {FailureKind::closed, fmt::format("closed by the server: {} ({})", text, reply_code), reply_code,
             hint_on_kind(text)};

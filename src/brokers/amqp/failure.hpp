@@ -45,10 +45,10 @@ enum class Retry {
 /// server: 320 CONNECTION_FORCED - ..."): whoever knows the node puts it in front.
 class Failure : public base::Error {
 public:
-    Failure(FailureKind kind, std::string const& reason, std::uint16_t reply_code = 0, std::string hint = {});
+    Failure(FailureKind kind, std::string const& reason, std::uint16_t reply_code = 0, base::Advice hint = {});
 
     /// Of kind tls.
-    Failure(Cause cause, std::string const& reason, std::string hint);
+    Failure(Cause cause, std::string const& reason, base::Advice hint);
 
     FailureKind kind() const noexcept { return m_kind; }
     /// AMQP reply code of a close, 0 when there was none.
@@ -57,7 +57,7 @@ public:
     Cause cause() const noexcept { return m_cause; }
 
 private:
-    Failure(FailureKind kind, std::string const& reason, std::uint16_t reply_code, std::string hint, Retry retry);
+    Failure(FailureKind kind, std::string const& reason, std::uint16_t reply_code, base::Advice hint, Retry retry);
 
     FailureKind m_kind;
     std::uint16_t m_reply_code;

@@ -1,9 +1,9 @@
 #include "config/configuration.hpp"
 
+#include "base/advice.hpp"
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "base/not_found.hpp"
-#include "base/remedy.hpp"
 #include "base/shell.hpp"
 #include "base/spelling.hpp"
 #include "config/merged.hpp"
@@ -151,8 +151,9 @@ std::optional<std::string> Configuration::text_of(fs::path const& path)
         if (path == own_file() && (m_inputs.places.required || fs::exists(path, closed))) {
             throw;
         }
-        m_unread.emplace(error.code(), error.what(),
-                         "Give --node, or create your own context with `rmqha context set`.");
+        m_unread.emplace(
+            error.code(), error.what(),
+            base::advice("Give --node, or create your own context with `{}`.", base::command("rmqha context set")));
         return std::nullopt;
     }
 }
@@ -282,12 +283,13 @@ ContextEntry const& Configuration::context(std::string const& name)
     return *found;
 }
 
-std::string Configuration::hint_for(std::string const& unknown)
+base::Advice Configuration::hint_for(std::string const& unknown)
 {
     std::vector<std::string> names;
     std::ranges::transform(contexts(), std::back_inserter(names), &ContextEntry::name);
-    return names.empty() ? "There are no contexts yet; create one with `rmqha context set`."
-                         : fmt::format("See `rmqha context list`.{}", base::did_you_mean(unknown, names));
+    return names.empty()
+               ? base::advice("There are no contexts yet; create one with `{}`.", base::command("rmqha context set"))
+               : base::advice("See `{}`.{}", base::command("rmqha context list"), base::did_you_mean(unknown, names));
 }
 
 std::vector<Source> Configuration::sources()
@@ -315,7 +317,8 @@ std::vector<Source> Configuration::sources()
         sources.push_back(entry->source);
         if (std::ranges::none_of(sources, [](Source const& one) { return names_nodes(one.values); })) {
             throw Error(ExitCode::config, fmt::format("context \"{}\" has no node", chosen.name),
-                        fmt::format("Add one with `rmqha context set {} node=HOST`, or give --node.", chosen.name));
+                        base::advice("Add one with `{}`, or give --node.",
+                                     base::command("rmqha context set {} node=HOST", chosen.name)));
         }
     } else if (m_unread && std::ranges::none_of(sources, [](Source const& one) { return names_nodes(one.values); })) {
         throw Error(*m_unread); // it may name the cluster: better none than another

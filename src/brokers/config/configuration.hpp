@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "config/file.hpp"
 #include "config/settings.hpp"
 
@@ -110,7 +111,7 @@ private:
     std::vector<File> const& files();
     Choice const& choice();
     std::vector<Source> sources();
-    std::string hint_for(std::string const& unknown);
+    base::Advice hint_for(std::string const& unknown);
 
     Inputs m_inputs;
     std::optional<std::vector<File>> m_files;

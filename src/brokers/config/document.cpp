@@ -221,7 +221,7 @@ bool has_ending(std::string const& path, std::string_view ending)
 void require_text(std::string_view text, std::string const& path, FileKind const& kind)
 {
     if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) {
-        throw Error(ExitCode::data, path + ": the file is empty", fmt::format("To create one: {}", kind.made_by));
+        throw Error(ExitCode::data, path + ": the file is empty", "To create one: " + kind.made_by);
     }
     std::size_t line = 1;
     for (std::size_t at = 0; at < text.size();) {
@@ -265,7 +265,7 @@ EntryLines entry_lines(std::string const& text, std::string const& path)
     return holds_toml(plain, path) ? lines_in_toml(plain) : lines_in_json(plain);
 }
 
-std::string read_document(std::string const& path, std::string const& hint_if_missing)
+std::string read_document(std::string const& path, base::Advice const& hint_if_missing)
 {
     auto text = base::read_file(path == "-" ? "/dev/stdin" : path, ExitCode::data);
     if (!text) {

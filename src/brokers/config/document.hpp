@@ -1,5 +1,7 @@
 #pragma once
 
+#include "base/advice.hpp"
+
 #include <nlohmann/json_fwd.hpp>
 
 #include <map>
@@ -15,13 +17,13 @@ bool is_toml(std::string const& path);
 bool holds_toml(std::string const& text, std::string const& path);
 
 /// The text of a file, or of standard input for "-", as plain_document() makes it. Throws Error(data).
-std::string read_document(std::string const& path, std::string const& hint_if_missing);
+std::string read_document(std::string const& path, base::Advice const& hint_if_missing);
 /// What messages call it.
 std::string document_name(std::string const& path);
 
 /// What hints say of the kind of file that was expected.
 struct FileKind {
-    std::string_view made_by = "rmqha policy export";
+    base::Advice made_by = base::command("rmqha policy export");
     std::string_view example = R"({"policies": [{"name": "ha", "pattern": "^ha", "definition": {}}]})";
 };
 

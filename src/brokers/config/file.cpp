@@ -91,7 +91,7 @@ public:
         return entry;
     }
 
-    [[noreturn]] void refuse(int line, std::string const& reason, std::string hint = {}) const
+    [[noreturn]] void refuse(int line, std::string const& reason, base::Advice hint = {}) const
     {
         throw Error(ExitCode::config, fmt::format("{}:{}: {}", m_path, line, reason), std::move(hint));
     }
@@ -99,7 +99,7 @@ public:
 private:
     static int line_of(toml::node const& node) { return static_cast<int>(node.source().begin.line); }
 
-    [[noreturn]] void refuse_key(toml::node const& node, std::string_view key, std::string const& hint,
+    [[noreturn]] void refuse_key(toml::node const& node, std::string_view key, base::Advice const& hint,
                                  Words const& known) const
     {
         bool const is_address = key == "host" || key == "hosts" || key == "hostname" || key == "port";

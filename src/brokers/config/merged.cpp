@@ -44,7 +44,7 @@ bool Value::toggle() const
     return text() == "true";
 }
 
-void Value::refuse(std::string const& reason, std::string hint) const
+void Value::refuse(std::string const& reason, base::Advice hint) const
 {
     throw Error(kind == SourceKind::file ? ExitCode::config : ExitCode::usage, place + ": " + reason, std::move(hint));
 }

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "base/advice.hpp"
+
 // Internal to src/config: which source has the last word.
 
 #include "config/settings.hpp"
@@ -22,7 +24,7 @@ struct Value {
     /// Reads true or false; refuses anything else.
     bool toggle() const;
     /// Throws Error: config when a file said it, else usage.
-    [[noreturn]] void refuse(std::string const& reason, std::string hint = {}) const;
+    [[noreturn]] void refuse(std::string const& reason, base::Advice hint = {}) const;
 };
 
 /// All sources laid over each other, the first having the last word.

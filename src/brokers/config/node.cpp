@@ -29,7 +29,7 @@ std::vector<std::string> const& node_keys()
     return keys;
 }
 
-[[noreturn]] void refuse(std::string const& message, std::string hint)
+[[noreturn]] void refuse(std::string const& message, base::Advice hint)
 {
     throw Error(ExitCode::usage, message, std::move(hint));
 }

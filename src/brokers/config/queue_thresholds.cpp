@@ -49,7 +49,7 @@ private:
         return fmt::format("{}:{}", m_path, node.source().begin.line);
     }
 
-    [[noreturn]] void refuse(toml::node const& node, std::string const& reason, std::string hint = {}) const
+    [[noreturn]] void refuse(toml::node const& node, std::string const& reason, base::Advice hint = {}) const
     {
         throw base::Error(base::ExitCode::config, place_of(node) + ": " + reason, std::move(hint));
     }

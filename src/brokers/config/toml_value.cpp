@@ -70,7 +70,7 @@ bool fits(toml::node const& node, OptionType type)
                                         : node.is_string();
 }
 
-std::string toml_hint(std::string_view description)
+base::Advice toml_hint(std::string_view description)
 {
     auto const has = [description](char const* text) { return description.find(text) != std::string_view::npos; };
     return has("escape sequence") ? R"(Put a pattern or path with backslashes in single quotes, such as '^orders\.'.)"

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "config/option.hpp"
 
 #include <toml++/toml.h>
@@ -23,6 +24,6 @@ std::string_view wanted(OptionType type);
 bool fits(toml::node const& node, OptionType type);
 
 /// The hint for what the parser says of a text; may be empty.
-std::string toml_hint(std::string_view description);
+base::Advice toml_hint(std::string_view description);
 
 } // namespace rmqha::config

@@ -29,7 +29,7 @@ std::vector<std::string> const& query_keys()
     return keys;
 }
 
-[[noreturn]] void refuse_uri(std::string const& message, std::string hint = {})
+[[noreturn]] void refuse_uri(std::string const& message, base::Advice hint = {})
 {
     throw Error(ExitCode::usage, message, std::move(hint));
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/connection_options.hpp"
 #include "base/tunnel.hpp"
@@ -57,7 +58,7 @@ struct Fault {
     FaultKind kind = FaultKind::lost;
     std::string reason; ///< "refused", "no answer within 2.0s", ...: lower case, no final stop, no URL
     base::Duration took{};
-    std::string hint{}; ///< for a tunnel
+    base::Advice hint{}; ///< for a tunnel
     FaultDetail detail = FaultDetail::none;
 };
 

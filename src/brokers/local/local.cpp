@@ -51,19 +51,18 @@ std::set<std::uint16_t> reserved_ports()
 
 void refuse_existing(std::string const& name)
 {
-    auto const down = "rmqha cluster down --name " + name;
+    auto const down = base::command("rmqha cluster down --name {}", name);
     auto const existing = load_manifest(name);
     if (existing && !processes_of(existing->id).empty()) {
         throw Error(
             ExitCode::unavailable,
             fmt::format("cluster \"{}\" already exists, with other options or with a node that does not serve", name),
-            fmt::format(
-                "Show it with \"rmqha cluster status --name {}\", stop it with \"{}\", or choose another --name.", name,
-                down));
+            base::advice("Show it with \"{}\", stop it with \"{}\", or choose another --name.",
+                         base::command("rmqha cluster status --name {}", name), down));
     }
-    std::string start;
+    base::Advice start;
     if (existing) {
-        start = fmt::format("Start it again: rmqha cluster restart --name {}", name);
+        start = "Start it again: " + base::command("rmqha cluster restart --name {}", name);
         for (auto const& node : existing->nodes) {
             start += fmt::format(" {}", node.number);
         }
@@ -71,7 +70,7 @@ void refuse_existing(std::string const& name)
     }
     throw Error(ExitCode::unavailable,
                 fmt::format("cluster \"{}\" is there, but stopped: its processes are gone", name),
-                fmt::format("{}Remove it with all its data: {}", start, down));
+                base::advice("{}Remove it with all its data: {}", start, down));
 }
 
 /// Chooses the cluster's ports and holds them as long as nobody listens there.

@@ -26,9 +26,10 @@ std::vector<Process> living_processes(LocalCluster const& cluster, LocalNode con
 {
     auto processes = processes_of(cluster.id, node.name);
     if (processes.empty()) {
-        auto const name = cluster.name == "local" ? std::string() : " --name " + cluster.name;
         throw Error(ExitCode::unavailable, fmt::format("{}: not running", node.name),
-                    fmt::format("Start it: rmqha cluster restart{} {}", name, node.number));
+                    "Start it: " + (cluster.name == "local" ? base::command("rmqha cluster restart {}", node.number)
+                                                            : base::command("rmqha cluster restart --name {} {}",
+                                                                            cluster.name, node.number)));
     }
     return processes;
 }

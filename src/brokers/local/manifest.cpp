@@ -44,7 +44,7 @@ nlohmann::ordered_json json_of(LocalNode const& node)
     return json;
 }
 
-std::string hint_of(fs::path const& folder)
+base::Advice hint_of(fs::path const& folder)
 {
     return fmt::format("Stop what may still run from {} and delete that directory.", folder.string());
 }
@@ -181,11 +181,12 @@ LocalCluster require_manifest(std::string const& name)
     auto const known = cluster_names();
     if (std::ranges::find(known, name) != known.end()) {
         throw Error(ExitCode::unavailable, fmt::format("cluster \"{}\" was never started", name),
-                    fmt::format("Remove what is left of it: rmqha cluster down --name {}", name));
+                    "Remove what is left of it: " + base::command("rmqha cluster down --name {}", name));
     }
-    auto const start = name == "local" ? std::string("rmqha cluster up") : "rmqha cluster up --name " + name;
+    auto const start =
+        name == "local" ? base::command("rmqha cluster up") : base::command("rmqha cluster up --name {}", name);
     throw base::NotFound(ExitCode::usage, fmt::format("no local cluster is called \"{}\"", name),
-                         known.empty() ? fmt::format("Start it: {}", start)
+                         known.empty() ? "Start it: " + start
                                        : fmt::format("The local clusters are: {}.{}", fmt::join(known, ", "),
                                                      base::did_you_mean(name, known)));
 }

@@ -93,7 +93,7 @@ bool older(Found const& a, Found const& b)
     return ::strverscmp(a.version.c_str(), b.version.c_str()) < 0;
 }
 
-std::string system_hint()
+base::Advice system_hint()
 {
     return "Install it (apt-get install rabbitmq-server; its service need not run), or name another one with --server.";
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "http/transport.hpp"
 #include "management/types.hpp"
 
@@ -39,7 +40,7 @@ struct Problem {
     Kind kind = Kind::failed;
     std::string reason; ///< lower case, no final stop: "refused", "user lacks the tag monitoring", ...
     Cause cause = Cause::other;
-    std::string hint{}; ///< for a tunnel
+    base::Advice hint{}; ///< for a tunnel
 };
 
 template <typename Value>

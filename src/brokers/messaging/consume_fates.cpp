@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "messaging/consume_run.hpp"
@@ -20,10 +21,11 @@ constexpr auto k_missed = std::chrono::minutes(2);  ///< until a broker misses t
 constexpr auto k_lasting = std::chrono::minutes(1); ///< a subscription that held so long was a good one, even if idle
 
 /// A node that let us in and then does not answer waits for the queue.
-std::string hint_of(amqp::Failure const& failure)
+base::Advice hint_of(amqp::Failure const& failure)
 {
     return failure.kind() == amqp::FailureKind::timed_out
-               ? "The queue may have no leader or no majority of its members. Check: rmqha queue status"
+               ? "The queue may have no leader or no majority of its members. Check: " +
+                     base::command("rmqha queue status")
                : failure.hint();
 }
 

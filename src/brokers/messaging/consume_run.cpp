@@ -275,7 +275,7 @@ void ConsumeRun::subscribe()
         m_options.queue,
         {.no_ack = !m_options.acknowledges(), .exclusive = m_options.exclusive, .arguments = arguments}, deadline);
     if (!m_cancel_hint.empty()) {
-        m_note(std::exchange(m_cancel_hint, {}));
+        m_note(std::exchange(m_cancel_hint, {}).text());
     }
     m_subscribed = true;
     m_kept = 0;

@@ -4,6 +4,7 @@
 
 #include "amqp/channel.hpp"
 #include "amqp/failure.hpp"
+#include "base/advice.hpp"
 #include "base/stop.hpp"
 #include "messaging/consumer.hpp"
 #include "messaging/delivery_queue.hpp"
@@ -145,7 +146,7 @@ private:
     int m_fruitless = 0;                               ///< outages in a row without a message between
     std::optional<base::TimePoint> m_queue_down_since; ///< that is the outage
     bool m_held_too_long_told = false;
-    std::string m_cancel_hint;    ///< to be told if the queue is still there
+    base::Advice m_cancel_hint;   ///< to be told if the queue is still there
     std::uint64_t m_fetching = 0; ///< basic.gets without an answer
     bool m_found_empty = false;   ///< by the last answer
     base::TimePoint m_fetch_at{}; ///< then

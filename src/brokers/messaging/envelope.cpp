@@ -27,7 +27,7 @@ using Json = nlohmann::ordered_json;
 
 constexpr auto* k_array_hint = "Write each message on a line of its own, without the brackets: jq -c '.[]' FILE";
 
-[[noreturn]] void refuse_envelope(std::string const& reason, std::string const& hint = {})
+[[noreturn]] void refuse_envelope(std::string const& reason, base::Advice const& hint = {})
 {
     throw base::Error(base::ExitCode::data, reason, hint);
 }

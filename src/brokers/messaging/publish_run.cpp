@@ -1,5 +1,6 @@
 #include "messaging/publish_run.hpp"
 
+#include "base/advice.hpp"
 #include "base/random.hpp"
 #include "base/units.hpp"
 
@@ -225,7 +226,7 @@ bool PublishRun::send(Slot slot, base::TimePoint now)
         throw;
     } catch (base::Error const& error) { // cannot be encoded: this one alone
         auto const* const colon = error.hint().empty() ? "" : ": ";
-        refuse(slot, error.code(), fmt::format("{}{}{}", error.what(), colon, error.hint()));
+        refuse(slot, error.code(), fmt::format("{}{}{}", error.what(), colon, error.hint().text()));
         return false;
     }
     m_ledger.maybe_duplicate += pending.sendings == 1 ? 1U : 0U;
@@ -310,7 +311,8 @@ void PublishRun::check_timers(base::TimePoint now) const
                 base::ExitCode::timeout,
                 fmt::format("the broker has blocked publishers for {}: {}",
                             base::format_duration(now - *m_blocked_since), m_blocked_reason),
-                "Clear the alarm (rmqha monitor status names the node), or wait longer with --blocked-timeout.");
+                base::advice("Clear the alarm ({} names the node), or wait longer with --blocked-timeout.",
+                             base::command("rmqha monitor status")));
         }
         return;
     }

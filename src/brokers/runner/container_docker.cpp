@@ -75,7 +75,8 @@ public:
 
     std::optional<Error> failure_of(std::string const& node, base::Finished const& finished) const override
     {
-        static constexpr auto* k_name = "See the container: docker ps -a. Another name: --runner-container NAME";
+        static base::Advice const k_name =
+            base::advice("See the container: {}. Another name: --runner-container NAME", base::command("docker ps -a"));
         return error_by(node, finished,
                         {{"permission denied while trying to connect", ExitCode::denied,
                           "Run this as a user who may use docker, or by sudo: --runner-sudo."},

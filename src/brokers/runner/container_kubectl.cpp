@@ -123,9 +123,10 @@ public:
 
     std::optional<Error> failure_of(std::string const& node, base::Finished const& finished) const override
     {
-        static constexpr auto* k_reach = "Make sure that this works: kubectl get pods";
-        static constexpr auto* k_login = "Log in to the Kubernetes cluster first: kubectl get pods";
-        static constexpr auto* k_starting = "The pod may be starting: kubectl get pods";
+        static base::Advice const k_reach = "Make sure that this works: " + base::command("kubectl get pods");
+        static base::Advice const k_login =
+            "Log in to the Kubernetes cluster first: " + base::command("kubectl get pods");
+        static base::Advice const k_starting = "The pod may be starting: " + base::command("kubectl get pods");
         static constexpr auto* k_context =
             "Give one of the contexts in \"kubectl config get-contexts\": --runner-context NAME";
         return error_by(node, finished,

@@ -99,7 +99,8 @@ public:
         auto const now = inspect(node, deadline, stop);
         if (act != Act::resume && now.container && !now.container->lost_on_stop.empty()) {
             throw Error(ExitCode::no, fmt::format("{}: not stopped: {}", node, now.container->lost_on_stop),
-                        "Deploy the node so that it survives a restart, as the files of `rmqha cluster init` do.");
+                        base::advice("Deploy the node so that it survives a restart, as the files of `{}` do.",
+                                     base::command("rmqha cluster init")));
         }
         if (act == Act::stop && m_pods) {
             return delete_pod(node, deadline, stop);
@@ -126,7 +127,7 @@ public:
         auto now = inspect(node, deadline, stop);
         if (now.supervision && now.supervision->readiness) {
             auto& readiness = *now.supervision->readiness;
-            readiness.status_command = typed(m_tool->status(node));
+            readiness.status_command = base::shell_command(typed(m_tool->status(node)));
             readiness.reason += now.probed_pod.empty() ? "" : " " + probe_failure(node, now.probed_pod, deadline, stop);
         }
         return {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "runner/make.hpp"
 #include "runner/runner.hpp"
 
@@ -82,7 +83,7 @@ protected:
     struct Trouble {
         std::string_view said;
         base::ExitCode code;
-        char const* hint;
+        base::Advice const& hint;
     };
     /// The line that the tool wrote about itself, if there is one.
     static std::optional<base::Error> error_by(std::string const& node, base::Finished const& finished,

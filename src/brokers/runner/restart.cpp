@@ -13,7 +13,7 @@ std::string require_restartable(Runner& runner, std::string const& node, base::T
         runner.require_right_to_stop(node, deadline, stop);
         return {};
     }
-    auto const refuse = [&](std::string const& reason, std::string const& remedy) {
+    auto const refuse = [&](std::string const& reason, base::Advice const& remedy) {
         throw base::Error(base::ExitCode::no, fmt::format("{} cannot be restarted: {}", node, reason), remedy);
     };
     auto const unit = runner.status(node, deadline, stop).supervision.value_or(Supervision{});

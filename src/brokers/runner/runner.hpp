@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/process.hpp"
 #include "runner/stateful_set.hpp"
@@ -94,9 +95,12 @@ struct Status {
 /// One of RabbitMQ's tools was not started, because it could have got the node killed. See Runner::lack_of_memory().
 class NoRoom : public base::Error {
 public:
-    static constexpr auto* k_remedy =
-        "Raise the container's memory limit. To see what takes the memory: rmqha monitor usage";
-    explicit NoRoom(std::string const& message) : Error(base::ExitCode::no, message, k_remedy) {}
+    static base::Advice remedy()
+    {
+        return "Raise the container's memory limit. To see what takes the memory: " +
+               base::command("rmqha monitor usage");
+    }
+    explicit NoRoom(std::string const& message) : Error(base::ExitCode::no, message, remedy()) {}
 };
 
 /// Whether a tool may start there all the same. `lack`: see Runner::lack_of_memory(). Called from any thread, one at a

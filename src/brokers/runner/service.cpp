@@ -58,7 +58,7 @@ public:
             if (error.code() != ExitCode::unavailable) {
                 throw;
             }
-            throw Error(error.code(), error.what(), fmt::format("{}\n{}", error.hint(), k_own_command));
+            throw Error(error.code(), error.what(), base::advice("{}\n{}", error.hint(), k_own_command));
         }
         if (act == Act::stop && status(node, deadline, stop).process != ProcessState::stopped) {
             throw Error(ExitCode::unavailable,

@@ -1,9 +1,9 @@
 #include "runner/ssh.hpp"
 
+#include "base/advice.hpp"
 #include "base/last_line.hpp"
-#include "runner/tool.hpp"
-
 #include "base/shell.hpp"
+#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 

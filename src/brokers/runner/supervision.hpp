@@ -1,5 +1,7 @@
 #pragma once
 
+#include "base/advice.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -17,11 +19,11 @@ struct Autostart {
 /// Whether Kubernetes calls a node's pod ready, or Docker its container healthy.
 struct Readiness {
     bool is_ready = true;
-    bool is_enforced = false;     ///< clients are sent only to those that are ready; Docker sends them regardless
-    bool is_early = false;        ///< its probe has not had the time to pass
-    bool is_unselected = false;   ///< its pod is ready, but no Service selects it: no wait will change that
-    std::string reason{};         ///< why it is not: "pod mq-0 is not ready: its readiness probe (TCP amqp) …"
-    std::string status_command{}; ///< shows more
+    bool is_enforced = false;      ///< clients are sent only to those that are ready; Docker sends them regardless
+    bool is_early = false;         ///< its probe has not had the time to pass
+    bool is_unselected = false;    ///< its pod is ready, but no Service selects it: no wait will change that
+    std::string reason{};          ///< why it is not: "pod mq-0 is not ready: its readiness probe (TCP amqp) …"
+    base::Advice status_command{}; ///< shows more
 };
 
 /// Whether all of these containers fail their health check. If their nodes serve, it is the check that is wrong. Pure.

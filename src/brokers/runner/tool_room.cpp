@@ -105,8 +105,7 @@ base::Finished ToolGate::pass(std::string const& node, std::string const& lack,
     auto finished = tool();
     if (finished.status == k_killed) {
         m_has_killed = true;
-        throw NoRoom(
-            node + ": its container ran out of memory, and the node may have been killed; see `rmqha failover detect`");
+        throw NoRoom(node + ": its container ran out of memory, and the node may have been killed");
     }
     return finished;
 }

@@ -40,7 +40,7 @@ std::vector<std::string> bypassing_wrapper(std::vector<std::string> argv)
 
 std::vector<std::string> parse_words(std::string const& text, std::string const& place)
 {
-    auto const refuse = [&](std::string const& reason, std::string const& hint) {
+    auto const refuse = [&](std::string const& reason, base::Advice const& hint) {
         throw Error(ExitCode::usage, fmt::format("{}: {}", place, reason), hint);
     };
     std::vector<std::string> words;

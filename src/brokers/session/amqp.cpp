@@ -1,5 +1,6 @@
 #include "session/amqp.hpp"
 
+#include "base/advice.hpp"
 #include "session/connection.hpp"
 #include "session/other_session.hpp"
 
@@ -115,7 +116,8 @@ amqp::QueueState Amqp::queue_state(std::string const& queue)
         return *std::move(state);
     }
     throw base::Error(base::ExitCode::no, fmt::format(R"(queue "{}" in vhost "{}": no such queue)", queue, m_vhost),
-                      "See `rmqha queue list`, or create it with `rmqha queue declare`.");
+                      base::advice("See `{}`, or create it with `{}`.", base::command("rmqha queue list"),
+                                   base::command("rmqha queue declare")));
 }
 
 bool Amqp::try_delete_queue(std::string const& queue)

@@ -1,5 +1,6 @@
 #include "session/management.hpp"
 
+#include "base/advice.hpp"
 #include "base/json.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
@@ -38,7 +39,7 @@ base::ExitCode code_of(Kind kind)
     return base::ExitCode::unavailable;
 }
 
-std::string hint_of(Kind kind, bool external)
+base::Advice hint_of(Kind kind, bool external)
 {
     switch (kind) {
     case Kind::credentials:
@@ -47,8 +48,9 @@ std::string hint_of(Kind kind, bool external)
         }
         return "Set the login with --user and --password-file, or RMQHA_PASSWORD.";
     case Kind::silent:
-        return "One hung node can delay the others by up to a minute. Check `rmqha monitor status`, or allow more time "
-               "with --deadline.";
+        return base::advice(
+            "One hung node can delay the others by up to a minute. Check `{}`, or allow more time with --deadline.",
+            base::command("rmqha monitor status"));
     default:
         return "";
     }

@@ -31,7 +31,7 @@ std::string with_length(std::string const& text)
 
 } // namespace
 
-Handshake::Handshake(base::Fd connected, Via const& via, std::string hint, base::TimePoint deadline,
+Handshake::Handshake(base::Fd connected, Via const& via, base::Advice hint, base::TimePoint deadline,
                      base::Stop const& stop)
     : m_socket(std::move(connected)), m_via(via), m_hint(std::move(hint)), m_deadline(deadline), m_stop(stop)
 {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "base/advice.hpp"
+
 // Internal to src/tunnel.
 
 #include "tunnel/via.hpp"
@@ -10,7 +12,7 @@ namespace rmqha::tunnel {
 class Handshake {
 public:
     /// `via` and `stop` must outlive it. Errors of the proxy get `hint`.
-    Handshake(base::Fd connected, Via const& via, std::string hint, base::TimePoint deadline, base::Stop const& stop);
+    Handshake(base::Fd connected, Via const& via, base::Advice hint, base::TimePoint deadline, base::Stop const& stop);
 
     /// SOCKS 5 (RFC 1928), with user and password (RFC 1929) if there are any.
     void greet_socks();
@@ -34,7 +36,7 @@ private:
 
     base::Fd m_socket;
     Via const& m_via;
-    std::string m_hint;
+    base::Advice m_hint;
     base::TimePoint m_deadline;
     base::Stop const& m_stop;
 };

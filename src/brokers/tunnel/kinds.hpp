@@ -1,5 +1,7 @@
 #pragma once
 
+#include "base/advice.hpp"
+
 // Internal to src/tunnel.
 
 #include "tunnel/via.hpp"
@@ -20,6 +22,6 @@ std::shared_ptr<base::Tunnel> make_pod_tunnel(Via const& via);
 std::vector<std::string> kubectl_words(Via const& via);
 
 /// An error of the tunnel itself.
-base::TunnelError broken(std::string const& label, std::string const& reason, std::string hint);
+base::TunnelError broken(std::string const& label, std::string const& reason, base::Advice hint);
 
 } // namespace rmqha::tunnel

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/last_line.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
@@ -81,7 +82,7 @@ public:
     }
 
 private:
-    std::string hint() const
+    base::Advice hint() const
     {
         return fmt::format("`{} get pods` must work, and you need the right to create pods/portforward. The state of "
                            "the nodes is not known.",
@@ -95,7 +96,8 @@ private:
         auto const pod = pod_of(target.host);
         if (says(fmt::format(R"(pods "{}" not found)", pod))) {
             return {k_node, fmt::format("there is no pod {}", pod),
-                    "If the cluster has changed, run `rmqha context import kubernetes` again."};
+                    base::advice("If the cluster has changed, run `{}` again.",
+                                 base::command("rmqha context import kubernetes"))};
         }
         if (says("pod is not running")) {
             return {k_node, fmt::format("pod {} is not running", pod)};

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/last_line.hpp"
 #include "base/shell.hpp"
 #include "tunnel/forwarder.hpp"
@@ -96,7 +97,7 @@ public:
     }
 
 private:
-    std::string hint() const
+    base::Advice hint() const
     {
         return fmt::format("`{}` must log in without a question. The state of the nodes is not known.",
                            base::shell_line(ssh_login(m_via)));

@@ -1,5 +1,6 @@
 #include "tunnel/via.hpp"
 
+#include "base/advice.hpp"
 #include "base/encoding.hpp"
 #include "base/units.hpp"
 #include "tunnel/kinds.hpp"
@@ -127,7 +128,7 @@ std::shared_ptr<base::Tunnel> make_tunnel(Via const& via)
                                             : make_proxy_tunnel(via);
 }
 
-base::TunnelError broken(std::string const& label, std::string const& reason, std::string hint)
+base::TunnelError broken(std::string const& label, std::string const& reason, base::Advice hint)
 {
     return {base::TunnelError::Cause::tunnel, fmt::format("the tunnel ({}) failed: {}", label, reason),
             std::move(hint)};

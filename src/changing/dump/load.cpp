@@ -45,7 +45,7 @@ dumpfile::Contents checked_contents(session::Session& session, LoadOptions const
     return std::move(checked.contents);
 }
 
-std::string resuming_command(session::Session& session, LoadOptions const& options)
+base::Advice resuming_command(session::Session& session, LoadOptions const& options)
 {
     transfer::QueueCommand command{"load", {options.file.string()}};
     auto& words = command.options;
@@ -156,8 +156,8 @@ void Load::check_interruption() const
                           fmt::format("an earlier load of {} into queue \"{}\" stopped after {} of {}",
                                       m_options.file.string(), report.transfer.to.value().queue,
                                       base::format_count(report.earlier), base::counted(report.messages, "message")),
-                          fmt::format("Continue it with `{}`, or load all messages again with --restart.",
-                                      resuming_command(m_session, m_options)));
+                          base::advice("Continue it with `{}`, or load all messages again with --restart.",
+                                       resuming_command(m_session, m_options)));
     }
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "dump/section_load.hpp"
 #include "session/lock.hpp"
 
@@ -16,7 +17,7 @@ inline constexpr auto k_damaged = "damaged";
 dumpfile::Contents checked_contents(session::Session& session, LoadOptions const& options);
 
 /// The command that continues this load after it has stopped.
-std::string resuming_command(session::Session& session, LoadOptions const& options);
+base::Advice resuming_command(session::Session& session, LoadOptions const& options);
 
 /// A dump file into queues of the session's vhost. Not thread-safe.
 class Load {

@@ -1,5 +1,6 @@
 #include "dump/saver.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/random.hpp"
 #include "base/shell.hpp"
@@ -120,9 +121,9 @@ void require_same_work(session::Session& session, std::filesystem::path const& f
     }
     auto const& found = contents.header;
     auto const continuing = continuing_command(contents, file);
-    // For another cluster it lacks the word "rmqha", to which base::as_typed() would add the context of this run.
+    // For another cluster it lacks the word "rmqha", since pasted, it would reach the cluster of this run.
     auto const command = is_same_cluster(found, wanted)
-                             ? fmt::format("`{}`", transfer::queue_command(session, continuing, found.vhost))
+                             ? base::advice("`{}`", transfer::queue_command(session, continuing, found.vhost))
                              : fmt::format("`queue {} --vhost {}` on {}{}{}", base::shell_line(continuing.words()),
                                            base::shell_word(found.vhost), found.cluster,
                                            found.nodes.empty() ? "" : " at ", fmt::join(found.nodes, ", "));
@@ -131,9 +132,9 @@ void require_same_work(session::Session& session, std::filesystem::path const& f
                       fmt::format(R"({} is left from an interrupted queue {} in vhost "{}" of {}, and holds {})",
                                   dumpfile::part_of(file).string(), found.command, found.vhost, found.cluster,
                                   holdings_text(contents)),
-                      fmt::format("{}Name another file for this run. To finish that one, run {}{}.",
-                                  only_copy ? "Keep it: it may be the only copy of these messages. " : "", command,
-                                  found.command == "migrate" ? " with its other options" : ""));
+                      base::advice("{}Name another file for this run. To finish that one, run {}{}.",
+                                   only_copy ? "Keep it: it may be the only copy of these messages. " : "", command,
+                                   found.command == "migrate" ? " with its other options" : ""));
 }
 
 std::uint64_t fingerprint_in(amqp::Delivery const& message)
@@ -152,7 +153,8 @@ void check_destination(std::filesystem::path const& file)
 {
     if (file.empty() || file == "-") {
         throw base::Error(base::ExitCode::usage, "a dump needs the name of a file",
-                          "It cannot go to standard output. Use `rmqha consume --peek` for a pipe.");
+                          base::advice("It cannot go to standard output. Use `{}` for a pipe.",
+                                       base::command("rmqha consume --peek")));
     }
     if (is_there(file)) {
         throw base::Error(base::ExitCode::usage, fmt::format("{} already exists", file.string()),

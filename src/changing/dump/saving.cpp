@@ -78,7 +78,7 @@ Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, S
             throw;
         }
         // It is gone, exclusive, near its delivery limit, or delivers to another consumer only.
-        result.problem = error.hint().empty() ? error.what() : fmt::format("{}. {}", error.what(), error.hint());
+        result.problem = error.hint().empty() ? error.what() : fmt::format("{}. {}", error.what(), error.hint().text());
         return result;
     }
     auto const& facts = scan->facts();
@@ -164,7 +164,7 @@ void add_whereabouts(session::Session& session, dumpfile::Contents const& conten
         outcome.problem += fmt::format(
             ". The file {} has the only copy of {} that left the queue; to put {} back, run `{}`", file.string(),
             base::counted(saved, "message"), saved == 1 ? "it" : "them",
-            transfer::queue_command(session, {"load", {file.string()}, {"--from", queue.name}}, queue.vhost));
+            transfer::queue_command(session, {"load", {file.string()}, {"--from", queue.name}}, queue.vhost).text());
     }
 }
 

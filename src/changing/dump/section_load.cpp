@@ -61,9 +61,9 @@ transfer::QueueFacts inspect_target(session::Session& session, session::Amqp& am
             }
         }
         throw base::Error(error.code(), error.what(),
-                          fmt::format("Create it with `{}`, or name another queue.{}{}",
-                                      transfer::queue_command(session, declare, session.settings().vhost),
-                                      others.empty() ? "" : " The dumped queue also had ", fmt::join(others, ", ")));
+                          base::advice("Create it with `{}`, or name another queue.{}{}",
+                                       transfer::queue_command(session, declare, session.settings().vhost),
+                                       others.empty() ? "" : " The dumped queue also had ", fmt::join(others, ", ")));
     }
 }
 

@@ -1,5 +1,6 @@
 #include "dumpfile/reader.hpp"
 
+#include "base/advice.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 
@@ -26,7 +27,8 @@ constexpr std::size_t k_largest_block = 520U << 20U; ///< RabbitMQ takes no mess
 [[noreturn]] void fail_as_foreign(std::filesystem::path const& path)
 {
     throw base::Error(base::ExitCode::data, fmt::format("{}: not a dump file", path.string()),
-                      "Name a file that `rmqha queue dump` or --save has written, and do not unpack it.");
+                      base::advice("Name a file that `{}` or --save has written, and do not unpack it.",
+                                   base::command("rmqha queue dump")));
 }
 
 } // namespace

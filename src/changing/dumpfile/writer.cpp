@@ -1,5 +1,6 @@
 #include "dumpfile/writer.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "base/units.hpp"
 
@@ -49,9 +50,10 @@ void Writer::take_over(base::Stop const& stop)
 {
     auto checked = check_file(m_part, stop);
     if (checked.damage && !checked.damage->is_cut()) {
-        throw base::Error(base::ExitCode::data, checked.damage->what(),
-                          "It cannot be continued: name another file. `rmqha queue load --accept damaged` loads the "
-                          "messages before the damage.");
+        throw base::Error(
+            base::ExitCode::data, checked.damage->what(),
+            base::advice("It cannot be continued: name another file. `{}` loads the messages before the damage.",
+                         base::command("rmqha queue load --accept damaged")));
     }
     m_contents = std::move(checked.contents);
     require(::ftruncate(m_fd.get(), static_cast<off_t>(m_contents.size)) == 0);

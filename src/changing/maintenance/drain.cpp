@@ -27,7 +27,7 @@ std::string run_tool(std::string const& node, runner::Job job, DrainWorld const&
     auto finished = world.runner.run(node, job, world.stop);
     if (finished.status != 0 && world.runner.state(node, deadline, world.stop) == runner::ProcessState::stopped) {
         throw Error(ExitCode::unavailable, node + ": it is not running",
-                    fmt::format("Bring it back: rmqha failover recover {}", node));
+                    "Bring it back: " + base::command("rmqha failover recover {}", node));
     }
     runner::require_success(finished, node, job.argv, world.runner.describe(node, job.argv));
     return std::move(finished.output);
@@ -134,7 +134,7 @@ void revive(std::string const& node, DrainWorld const& world)
         }
         if (world.clock.now() >= world.deadline) {
             throw Error(ExitCode::timeout, node + ": maintenance mode has ended, but it does not accept clients yet",
-                        "Check it with: rmqha failover detect");
+                        "Check it with: " + base::command("rmqha failover detect"));
         }
         world.waits(node + " does not accept clients yet");
         world.clock.sleep_until(world.clock.now() + k_between_looks, world.stop);

@@ -34,9 +34,9 @@ std::vector<FeatureFlag> chosen_flags(std::vector<FeatureFlag> flags, std::vecto
     std::ranges::transform(flags, std::back_inserter(known), &FeatureFlag::name);
     for (auto const& name : named) {
         if (!recover::contains(known, name)) {
-            throw Error(
-                ExitCode::data, fmt::format("the cluster has no feature flag \"{}\"", name),
-                fmt::format("`rmqha cluster status` lists the disabled ones.{}", base::did_you_mean(name, known)));
+            throw Error(ExitCode::data, fmt::format("the cluster has no feature flag \"{}\"", name),
+                        base::advice("`{}` lists the disabled ones.{}", base::command("rmqha cluster status"),
+                                     base::did_you_mean(name, known)));
         }
     }
     std::erase_if(flags, [&](FeatureFlag const& flag) {
@@ -53,7 +53,7 @@ std::optional<Stuck> flags_blocker(recover::Facts const& nodes)
     for (auto const& member : first.members) {
         if (!recover::contains(first.running, member)) {
             return Stuck{member, "it is not running, and feature flags can only be enabled on all members at once",
-                         fmt::format("Bring it back first: rmqha failover recover {}", member)};
+                         "Bring it back first: " + base::command("rmqha failover recover {}", member)};
         }
     }
     for (auto const* const node : serving) {
@@ -64,7 +64,7 @@ std::optional<Stuck> flags_blocker(recover::Facts const& nodes)
         if (release::series_text(node->version) != release::series_text(first.version)) {
             return Stuck{node->name,
                          fmt::format("it runs RabbitMQ {}, and {} runs {}", node->version, first.name, first.version),
-                         "Finish the upgrade first: rmqha cluster rolling-upgrade"};
+                         "Finish the upgrade first: " + base::command("rmqha cluster rolling-upgrade")};
         }
     }
     return std::nullopt;
@@ -226,7 +226,7 @@ procedure::Decision enable_flags_step(FlagFacts const& facts, std::vector<std::s
         auto const& node = facts.nodes.nodes.front();
         auto const& why = node.unreached.empty() ? node.no_answer : node.unreached;
         return Stuck{node.name, why.empty() ? "RabbitMQ is not running there" : why,
-                     "No node answers on its host. Check the cluster: rmqha failover detect"};
+                     "No node answers on its host. Check the cluster: " + base::command("rmqha failover detect")};
     }
     auto const& first = *serving.front();
     auto flags = chosen_flags(facts.flags, named);

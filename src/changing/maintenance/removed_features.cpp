@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/json.hpp"
 #include "base/shell.hpp"
 #include "maintenance/upgrade_rules.hpp"
@@ -44,7 +45,7 @@ std::vector<std::string> refused_keys_of(Policy const& policy, Crossing const& s
 }
 
 /// The command that leaves the policy as it is, but for these keys.
-std::string command_without(Policy const& policy, std::vector<std::string> const& keys)
+base::Advice command_without(Policy const& policy, std::vector<std::string> const& keys)
 {
     std::vector<std::string> members;
     for (auto const& [key, value] : policy.definition) {
@@ -52,20 +53,13 @@ std::string command_without(Policy const& policy, std::vector<std::string> const
             members.push_back(fmt::format("{}:{}", base::json_text(nlohmann::json(key)), value));
         }
     }
-    auto const target = fmt::format("{}{}", policy.kind == management::PolicyKind::policy ? "" : "--operator ",
-                                    audit::queue_words(policy.vhost, policy.name));
-    if (members.empty()) {
-        return "rmqha policy delete " + target;
-    }
-    return fmt::format("rmqha policy set {} {} --apply-to {} --priority {} --definition {}", target,
-                       base::shell_word(policy.pattern), base::shell_word(policy.apply_to), policy.priority,
-                       base::shell_word(fmt::format("{{{}}}", fmt::join(members, ","))));
+    return audit::policy_command(policy, members.empty() ? "" : fmt::format("{{{}}}", fmt::join(members, ",")));
 }
 
 /// Policies with the same objection, and the command for the first of them.
 struct RefusedPolicies {
     Seen policies;
-    std::string command;
+    base::Advice command;
     std::set<std::string> vhosts;
 
     void add(Policy const& policy, std::vector<std::string> const& keys)
@@ -76,9 +70,9 @@ struct RefusedPolicies {
         vhosts.insert(policy.vhost);
         policies.add(audit::policy_label(policy));
     }
-    std::string remedy(std::string_view advice) const
+    base::Advice remedy(base::Advice advice) const
     {
-        return fmt::format("{}{}: {}", advice, policies.count() > 1 ? "; for the first policy" : "", command);
+        return base::advice("{}{}: {}", advice, policies.count() > 1 ? "; for the first policy" : "", command);
     }
 };
 
@@ -114,11 +108,11 @@ void add_policies(Crossing const& step, std::vector<Policy> const& policies, Fin
         out.push_back(mirroring.policies.finding(
             "UPGRADE-MIRRORS", Severity::critical,
             "classic queues are no longer mirrored: each would be left with one replica",
-            mirroring.remedy(fmt::format("move these queues to quorum queues (rmqha queue migrate --plan {}), then end "
-                                         "mirroring",
-                                         mirroring.vhosts.size() > 1
-                                             ? "--all-vhosts"
-                                             : "--all --vhost " + base::shell_word(*mirroring.vhosts.begin())))));
+            mirroring.remedy(base::advice(
+                "move these queues to quorum queues ({}), then end mirroring",
+                (mirroring.vhosts.size() > 1
+                     ? base::command("rmqha queue migrate --plan --all-vhosts")
+                     : base::command("rmqha queue migrate --plan --all --vhost {}", *mirroring.vhosts.begin()))))));
     }
     if (!idle.policies.empty()) {
         out.push_back(idle.policies.finding(
@@ -142,7 +136,7 @@ bool is_stomp_subscription(PolicyQueue const& queue)
 struct RefusedDeclaration {
     char const* code = "";
     char const* what = "";
-    std::string remedy;
+    base::Advice remedy;
 };
 
 std::vector<RefusedDeclaration> refused_declarations(PolicyQueue const& queue, Crossing const& step, bool transient,
@@ -195,11 +189,11 @@ std::vector<std::pair<RefusedDeclaration, Seen>> refused_queues(std::vector<Poli
 
 void add_boot_definition_findings(Crossing const& step, BootDefinitions const& definitions, Findings& out)
 {
-    auto const add = [&](Seen const& objects, std::string_view how, std::string_view remedy) {
+    auto const add = [&](Seen const& objects, std::string_view how, base::Advice remedy) {
         auto finding = objects.finding("UPGRADE-DEFINITIONS", Severity::critical,
                                        fmt::format("{} defines it {}; {} imports that file at boot, and fails",
                                                    definitions.file, how, step.name()),
-                                       fmt::format("in that file, {}", remedy));
+                                       base::advice("in that file, {}", remedy));
         auto const same = [&](auto const& other) {
             return other.evidence == finding.evidence && other.objects == finding.objects;
         };

@@ -1,5 +1,6 @@
 #include "maintenance/rolling.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "health/supervisors.hpp"
 #include "queues/members.hpp"
@@ -34,11 +35,11 @@ std::optional<RollingDecision> halt_at_another(RollingFacts const& facts, Rollin
         // One of these in maintenance is what an interrupted restart leaves, and is taken on from there.
         if (!ours && !node.up()) {
             return Hold{{node.label(), node.why.empty() ? "it does not run" : node.why,
-                         fmt::format("Bring it back first: rmqha failover recover {}", node.label())}};
+                         "Bring it back first: " + base::command("rmqha failover recover {}", node.label())}};
         }
         if (!ours && !wants && node.state == health::NodeState::draining) {
             return Stuck{node.label(), "it is in maintenance mode",
-                         fmt::format("End that first: rmqha cluster revive {}", node.label())};
+                         "End that first: " + base::command("rmqha cluster revive {}", node.label())};
         }
     }
     return std::nullopt;
@@ -49,7 +50,7 @@ Stuck why_behind(std::string const& node, std::vector<std::string> const& behind
     return {node,
             fmt::format("{} {} behind, for example in {}", base::format_count(behind.size()),
                         behind.size() == 1 ? "replica is" : "replicas are", behind.front()),
-            "Check them with: rmqha queue list"};
+            "Check them with: " + base::command("rmqha queue list")};
 }
 
 bool was_restarted(RollingFacts const& facts, RollingWanted const& wanted, std::string const& name)
@@ -67,8 +68,9 @@ std::optional<Stuck> why_not_ready(Node const& node, health::Snapshot const& sna
                      "Find out why: " + node.readiness->status_command};
     }
     auto const* const gap = health::readiness_gap(snapshot);
-    return gap == nullptr ? std::nullopt
-                          : std::optional(Stuck{node.name, gap->reason, "Check it: rmqha monitor status"});
+    return gap == nullptr
+               ? std::nullopt
+               : std::optional(Stuck{node.name, gap->reason, "Check it: " + base::command("rmqha monitor status")});
 }
 
 /// The first of the nodes that were restarted and do not have everything back yet.
@@ -80,7 +82,7 @@ std::optional<Hold> hold_for_returning(RollingFacts const& facts, RollingWanted 
         bool const back = was_restarted(facts, wanted, name);
         if (back && !serves(node)) {
             return Hold{.why = {name, "it was started, but does not accept clients yet",
-                                fmt::format("Bring it back: rmqha failover recover {}", name)},
+                                "Bring it back: " + base::command("rmqha failover recover {}", name)},
                         .returning = true};
         }
         if (auto const why = back ? why_not_ready(*node, snapshot) : std::nullopt) {
@@ -117,8 +119,9 @@ Stuck why_not_spared(std::string const& name, safety::Objection const& objection
     return {name,
             fmt::format("the cluster cannot spare it{}: {}: {}", objection.lasting ? "" : " now", objection.object,
                         objection.reason),
-            fmt::format("{}All reasons: rmqha failover can-stop {}",
-                        objection.remedy.empty() ? "" : fmt::format("To do: {}.\n", objection.remedy), name)};
+            base::advice("{}All reasons: {}",
+                         objection.remedy.empty() ? "" : base::advice("To do: {}.\n", objection.remedy),
+                         base::command("rmqha failover can-stop {}", name))};
 }
 
 /// A node that the restart could never get past, so that it is not begun in vain.
@@ -228,7 +231,7 @@ RollingDecision next_restart(RollingFacts const& facts, RollingWanted const& wan
         if (facts.stopped.contains(name) && !facts.restarted.contains(name) && !runs) {
             if (facts.alive.contains(name)) {
                 return Hold{.why = {name, "its process is running, but it does not accept clients yet",
-                                    fmt::format("Bring it back: rmqha failover recover {}", name)},
+                                    "Bring it back: " + base::command("rmqha failover recover {}", name)},
                             .returning = true};
             }
             return step("start", name, "this restart has stopped it");

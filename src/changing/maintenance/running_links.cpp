@@ -1,5 +1,6 @@
 #include "maintenance/running_links.hpp"
 
+#include "base/advice.hpp"
 #include "flow/collect.hpp"
 #include "health/snapshots.hpp"
 
@@ -36,7 +37,8 @@ LinkStatus ask_for_links(session::Session& session)
 std::optional<procedure::Stuck> lost_link(LinkCounts const& before, LinkStatus const& now)
 {
     auto const stuck = [](std::string const& owner, std::string const& reason) {
-        return procedure::Stuck{owner, reason, "All nodes are restarted. For the reason: rmqha monitor check links"};
+        return procedure::Stuck{
+            owner, reason, "All nodes are restarted. For the reason: " + base::command("rmqha monitor check links")};
     };
     for (auto const& [owner, count] : now.counts) {
         auto const known = before.find(owner);

@@ -1,5 +1,6 @@
 #include "maintenance/upgrade.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "maintenance/upgrade_rules.hpp"
 #include "management/site_objects.hpp"
@@ -42,7 +43,7 @@ std::optional<Range> versions_of(UpgradeFacts const& facts, std::vector<Finding>
     if (!down.empty()) {
         out.push_back(down.finding("UPGRADE-VERSION", Severity::unknown,
                                    "it is not running, so its version is not known",
-                                   "bring it back first: rmqha failover recover NODE"));
+                                   "bring it back first: " + base::command("rmqha failover recover NODE")));
     }
     if (!silent.empty()) {
         out.push_back(silent.finding("UPGRADE-VERSION", Severity::unknown, "its version is not known",
@@ -65,7 +66,7 @@ void add_obstacles(Range const& range, release::Version const& to, std::vector<F
         out.push_back(about_cluster(
             "UPGRADE-UNFINISHED", Severity::critical,
             fmt::format("nodes run {} and {}", to_string(range.oldest), to_string(range.newest)),
-            fmt::format("finish that upgrade first: rmqha cluster upgrade-check --to {}", to_string(newest))));
+            "finish that upgrade first: " + base::command("rmqha cluster upgrade-check --to {}", to_string(newest))));
     }
 }
 
@@ -234,8 +235,8 @@ Upgrade upgrade_of(UpgradeFacts const& facts, release::Version const& to, Accept
             fmt::format(
                 "its standby gets copies through extra_bcc, which is no public interface, and was {}tested on {}",
                 is_tested ? "" : "not ", to_string(to.series)),
-            is_tested ? "after the upgrade, check the copies with rmqha site status"
-                      : "switch it off first: rmqha site setup --extra-bcc ''"));
+            is_tested ? "after the upgrade, check the copies with " + base::command("rmqha site status")
+                      : "switch it off first: " + base::command("rmqha site setup --extra-bcc ''")));
     }
     audit::name_first_objects(upgrade.findings);
     for (auto& step : upgrade.steps) {

@@ -1,4 +1,5 @@
 // What the same queues and clients meet differently after an upgrade. Source: the release notes of 4.0 to 4.3.
+#include "base/advice.hpp"
 #include "maintenance/upgrade_rules.hpp"
 #include "topology/behavior.hpp"
 
@@ -18,7 +19,7 @@ struct QueueChange {
     char const* code;
     bool (*meets)(PolicyQueue const&, QueueBehavior const&);
     char const* effect; ///< follows "in VERSION, "
-    char const* remedy;
+    base::Advice remedy;
 };
 
 bool is_quorum(PolicyQueue const& queue, QueueBehavior const& /*behavior*/)
@@ -31,7 +32,7 @@ bool expects_priorities(PolicyQueue const& queue, QueueBehavior const& /*behavio
     return queue.type == "quorum" && queue.arguments.contains("x-max-priority");
 }
 
-constexpr std::array k_queue_changes{
+std::array const k_queue_changes{
     QueueChange{Feature::ignores_published_x_death, "UPGRADE-X-DEATH",
                 [](auto const&, auto const& behavior) { return behavior.dead_letter_exchange.has_value(); },
                 "the counts in x-death begin anew when a client publishes a message again",
@@ -67,7 +68,8 @@ constexpr std::array k_queue_changes{
     QueueChange{Feature::timeouts_in_quorum_queues, "UPGRADE-CONSUMER-TIMEOUT",
                 [](auto const& queue, auto const&) { return queue.type != "quorum" && !queue.exclusive; },
                 "it has no consumer timeout: a stuck consumer keeps its messages until it disconnects",
-                "use a quorum queue, or watch for stuck consumers: rmqha monitor check flow --state-file FILE"},
+                "use a quorum queue, or watch for stuck consumers: " +
+                    base::command("rmqha monitor check flow --state-file FILE")},
     QueueChange{Feature::timeouts_in_quorum_queues, "UPGRADE-CONSUMER-TIMEOUT", is_quorum,
                 "a consumer timeout cancels the consumer, and leaves its channel open",
                 "make sure that clients subscribe again when they are cancelled"},
@@ -78,10 +80,10 @@ struct ClientChange {
     char const* code;
     std::string_view protocol; ///< a part of its name
     char const* effect;
-    char const* remedy;
+    base::Advice remedy;
 };
 
-constexpr std::array k_client_changes{
+std::array const k_client_changes{
     ClientChange{Feature::native_amqp10, "UPGRADE-AMQP-1.0", "AMQP 1",
                  "AMQP 1.0 messages need a body, and the keys of their annotations must begin with x-",
                  "check what these clients send"},

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "maintenance/upgrade_rules.hpp"
 
 #include <fmt/format.h>
@@ -95,7 +96,7 @@ void add_amqp_1_0(Crossing const& step, audit::Findings& out)
     out.push_back(about_cluster(k_code, Severity::warning,
                                 "a cluster that had the AMQP 1.0 plugin on 3.13 must restart its nodes once after the "
                                 "feature flag rabbitmq_4.0.0 was enabled",
-                                "unless that has happened: rmqha cluster rolling-restart"));
+                                "unless that has happened: " + base::command("rmqha cluster rolling-restart")));
 }
 
 } // namespace

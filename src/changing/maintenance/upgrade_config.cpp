@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "maintenance/upgrade_rules.hpp"
 #include "topology/delayed.hpp"
@@ -217,7 +218,7 @@ base::Told<std::vector<std::string>> plugins_of_node(UpgradeFacts::Node const& n
     return node.plugins;
 }
 
-std::string delayed_plugin_advice(Crossing const& step)
+base::Advice delayed_plugin_advice(Crossing const& step)
 {
     auto const& delayed = step.facts.delayed;
     return fmt::format("install a build for {} with the new version, if there is one. Disabling the plugin deletes the "

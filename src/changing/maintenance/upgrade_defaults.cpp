@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "maintenance/upgrade_rules.hpp"
 #include "policy/effective.hpp"
 #include "policy/in_force.hpp"
@@ -30,7 +31,7 @@ void add_new_delivery_limit(Crossing const& step, audit::Findings& out)
             "UPGRADE-DELIVERY-LIMIT", health::Severity::warning,
             fmt::format("it has no delivery limit; {} drops or dead-letters a message after {} redeliveries",
                         step.name(), release::k_default_delivery_limit),
-            "set a delivery-limit or a dead-letter-exchange in its policy: rmqha policy set"));
+            "set a delivery-limit or a dead-letter-exchange in its policy: " + base::command("rmqha policy set")));
     }
 }
 

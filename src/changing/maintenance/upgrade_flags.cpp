@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "maintenance/feature_flags.hpp"
 #include "maintenance/upgrade_rules.hpp"
 
@@ -12,7 +13,11 @@ using health::Severity;
 using release::Item;
 
 constexpr auto* k_flags_code = "UPGRADE-FLAGS";
-constexpr auto* k_enable_flags = "rmqha cluster enable-flags";
+
+base::Advice enable_flags_command()
+{
+    return base::command("rmqha cluster enable-flags");
+}
 
 /// "enabled", or what else the broker says; empty when it does not know the flag.
 std::string state_of_flag(UpgradeFacts const& facts, std::string_view name)
@@ -26,7 +31,7 @@ std::string state_of_flag(UpgradeFacts const& facts, std::string_view name)
 }
 
 /// Names all of them, however many.
-void add_about_flags(std::vector<std::string> names, std::string evidence, std::string remedy, audit::Findings& out)
+void add_about_flags(std::vector<std::string> names, std::string evidence, base::Advice remedy, audit::Findings& out)
 {
     if (auto const count = names.size(); count > 0) {
         out.push_back(
@@ -38,12 +43,12 @@ void add_disabled(UpgradeFacts const& facts, std::vector<std::string> names, std
                   audit::Findings& out)
 {
     bool const khepri = std::erase(names, k_khepri_flag) > 0;
-    add_about_flags(std::move(names), evidence, k_enable_flags, out);
+    add_about_flags(std::move(names), evidence, enable_flags_command(), out);
     if (khepri) {
         add_about_flags({k_khepri_flag}, evidence,
-                        fmt::format("move the metadata to Khepri, which cannot be undone{}: {} {}",
-                                    facts.delayed ? ", and deletes the messages that wait in delayed exchanges" : "",
-                                    k_enable_flags, k_khepri_flag),
+                        base::advice("move the metadata to Khepri, which cannot be undone{}: {}",
+                                     facts.delayed ? ", and deletes the messages that wait in delayed exchanges" : "",
+                                     base::command("rmqha cluster enable-flags {}", k_khepri_flag)),
                         out);
     }
 }
@@ -95,7 +100,7 @@ void add_flags_of_later_step(Crossing const& step, audit::Findings& out)
     if (!missing.empty()) {
         out.push_back(missing.finding(k_flags_code, Severity::warning,
                                       fmt::format("must be on before {} starts", step.name()),
-                                      fmt::format("after each step: {}", k_enable_flags)));
+                                      "after each step: " + enable_flags_command()));
     }
 }
 

@@ -25,7 +25,7 @@ bool Crossing::denies_here(std::string_view feature) const
     return denies(feature) && !permitted;
 }
 
-audit::Finding about_cluster(std::string code, health::Severity severity, std::string evidence, std::string remedy)
+audit::Finding about_cluster(std::string code, health::Severity severity, std::string evidence, base::Advice remedy)
 {
     return {.code = std::move(code),
             .severity = severity,
@@ -45,7 +45,7 @@ audit::Finding finding_of(OpenQuestion const& question, Accepted const& accepted
             .evidence = question.evidence + (is_accepted ? " (accepted)" : ""),
             .remedy = is_accepted
                           ? std::string()
-                          : fmt::format("{}; then add --accept {}", question.advice, base::shell_word(question.key))};
+                          : base::advice("{}; then add --accept {}", question.advice, base::shell_word(question.key))};
 }
 
 std::string permitted_by(std::string_view feature)

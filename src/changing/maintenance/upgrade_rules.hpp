@@ -1,6 +1,7 @@
 #pragma once
 
 #include "audit/judging.hpp"
+#include "base/advice.hpp"
 #include "maintenance/upgrade.hpp"
 #include "release/catalog.hpp"
 
@@ -27,7 +28,7 @@ struct Crossing {
     bool denies_here(std::string_view feature) const;
 };
 
-audit::Finding about_cluster(std::string code, health::Severity severity, std::string evidence, std::string remedy);
+audit::Finding about_cluster(std::string code, health::Severity severity, std::string evidence, base::Advice remedy);
 
 /// Something that rmqha cannot judge, and the user can vouch for with --accept.
 struct OpenQuestion {
@@ -35,7 +36,7 @@ struct OpenQuestion {
     std::string object;
     std::string key; ///< for --accept
     std::string evidence;
-    std::string advice;
+    base::Advice advice;
 };
 /// UNKNOWN, or a warning once it is accepted.
 audit::Finding finding_of(OpenQuestion const& question, Accepted const& accepted);

@@ -1,5 +1,6 @@
 #include "membership/dissolve.hpp"
 
+#include "base/advice.hpp"
 #include "membership/forget.hpp"
 #include "recover/stall.hpp"
 
@@ -49,7 +50,7 @@ procedure::Decision dissolve_step(recover::Facts const& facts, std::string const
         auto const missing = facts.missing(node.members);
         if (node.serves && !missing.empty()) {
             return Stuck{missing, "it is a member of the cluster, and not among the nodes given",
-                         fmt::format("Give all nodes, or remove it first: rmqha cluster forget {}", missing)};
+                         "Give all nodes, or remove it first: " + base::command("rmqha cluster forget {}", missing)};
         }
     }
     for (auto at = facts.nodes.rbegin(); at != facts.nodes.rend(); ++at) {
@@ -62,15 +63,16 @@ procedure::Decision dissolve_step(recover::Facts const& facts, std::string const
         if (!node.unreached.empty()) {
             return Stuck{node.name, node.unreached,
                          "Bring its host back, or let rmqha log in there, and try again.\nIf it is lost for good, "
-                         "remove it from the file, and from the cluster: rmqha cluster forget " +
-                             node.name};
+                         "remove it from the file, and from the cluster: " +
+                             base::command("rmqha cluster forget {}", node.name)};
         }
         if (!runs && other == nullptr && !node.has_data) {
             continue;
         }
         if (!runs) {
             return Stuck{node.name, "it is not running, and has data",
-                         "Bring it back first, so that it can leave cleanly: rmqha failover recover --cluster"};
+                         "Bring it back first, so that it can leave cleanly: " +
+                             base::command("rmqha failover recover --cluster")};
         }
         if (node.life.state == recover::Life::State::boots && !node.serves) {
             return procedure::Wait{node.name, node.name + " is starting", recover::progress_of(node)};

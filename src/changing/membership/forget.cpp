@@ -1,5 +1,6 @@
 #include "membership/forget.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "erlang/eval.hpp"
 #include "recover/stall.hpp"
@@ -85,14 +86,13 @@ std::string text_of(std::vector<safety::Objection> const& objections)
 }
 
 /// The way out when the members that are down never come back; empty if all are running.
-std::string if_lost_for_good(Node const& peer)
+base::Advice if_lost_for_good(Node const& peer)
 {
     auto down = peer.members;
     std::erase_if(down, [&](auto const& member) { return contains(peer.running, member); });
     return down.empty() ? ""
-                        : fmt::format("\nIf the nodes that are down are lost for good, go on without them and their "
-                                      "data: rmqha failover recover --lost {}",
-                                      fmt::join(down, " "));
+                        : "\nIf the nodes that are down are lost for good, go on without them and their data: " +
+                              base::command("rmqha failover recover --lost {}", down);
 }
 
 std::optional<Stuck> objection_of(ForgetFacts const& facts, Node const& peer)
@@ -112,8 +112,9 @@ std::optional<Stuck> objection_of(ForgetFacts const& facts, Node const& peer)
     }
     auto const first =
         facts.nodes.node(facts.leaver).serves
-            ? fmt::format("For what to do about each, see: rmqha failover can-stop {} --strict", facts.leaver)
-            : "Bring back the nodes that are down first: rmqha failover recover NODE" + if_lost_for_good(peer);
+            ? "For what to do about each, see: " + base::command("rmqha failover can-stop {} --strict", facts.leaver)
+            : "Bring back the nodes that are down first: " + base::command("rmqha failover recover NODE") +
+                  if_lost_for_good(peer);
     return Stuck{facts.leaver, text_of(*facts.objections), first + "\nTo remove it anyway: --force"};
 }
 
@@ -177,7 +178,8 @@ procedure::Decision shrink_step(ForgetFacts const& facts, Node const& peer, reco
     if (tried.contains("shrink", leaver)) {
         return facts.remains
                    ? Stuck{leaver, "it is still a member of " + base::counted(*facts.remains, "queue"),
-                           "Find them with rmqha queue list --all-vhosts. A queue needs a majority to lose a member."}
+                           base::advice("Find them with {}. A queue needs a majority to lose a member.",
+                                        base::command("rmqha queue list --all-vhosts"))}
                    : Stuck{leaver, "it has left the cluster, but it is not known whether queues still list it",
                            "Run the same command again to check."};
     }
@@ -213,7 +215,7 @@ std::optional<Stuck> without_majority(Node const& peer, std::string const& leave
     return Stuck{
         peer.name,
         fmt::format("only {} of {} members can vote, but the metadata store needs {}", left, members, members / 2 + 1),
-        "Bring back another member first: rmqha failover recover NODE" + if_lost_for_good(peer)};
+        "Bring back another member first: " + base::command("rmqha failover recover NODE") + if_lost_for_good(peer)};
 }
 
 std::vector<safety::Objection> objections_to_leaving(safety::StopFacts facts, std::string const& node, bool runs)
@@ -262,7 +264,7 @@ procedure::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wa
         return Stuck{leaver.name,
                      "no other member of its cluster is running, or none can be reached" +
                          (leaver.unreached.empty() ? "" : ": " + leaver.unreached),
-                     "Bring the others back first: rmqha failover recover --cluster"};
+                     "Bring the others back first: " + base::command("rmqha failover recover --cluster")};
     }
     if (!contains(peer->members, leaver.name)) {
         return shrink_step(facts, *peer, tried);

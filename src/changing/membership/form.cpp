@@ -1,5 +1,6 @@
 #include "membership/form.hpp"
 
+#include "base/advice.hpp"
 #include "membership/host_file.hpp"
 #include "recover/replacement.hpp"
 
@@ -195,7 +196,7 @@ Decision starting_step(FormFacts const& facts, Node const& node, recover::Tried 
         auto decision = recover::step_for_dead_cluster(own, {}, tried);
         return std::holds_alternative<Stuck>(decision)
                    ? Stuck{node.name, "it is a member of a cluster that is down",
-                           "Bring that back first: rmqha failover recover --cluster"}
+                           "Bring that back first: " + base::command("rmqha failover recover --cluster")}
                    : decision;
     }
     return recover::step_for_node(own, node.name, tried);
@@ -289,7 +290,7 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
         auto const& first = first_member(facts, cluster);
         if (contains(first.gave_up, node.name) && !contains(first.members, node.name) && !is_alone(node)) {
             return Stuck{node.name, "it was given up, and still has its old data",
-                         "To bring it back empty: rmqha failover recover --cluster"};
+                         "To bring it back empty: " + base::command("rmqha failover recover --cluster")};
         }
         auto const may_count_it = [&](Node const& other) {
             return other.has_data && facts.settings.contains(other.name);
@@ -297,7 +298,7 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
         if (classify(facts.nodes, node).data == recover::Data::none && !first.serves &&
             std::ranges::any_of(facts.nodes.nodes, may_count_it)) {
             return Stuck{node.name, "it has no data, and the nodes that have are down",
-                         "Bring them back first: rmqha failover recover --cluster"};
+                         "Bring them back first: " + base::command("rmqha failover recover --cluster")};
         }
         // Erlang makes a cookie when there is none. That first boot must end before the node is stopped again.
         bool const started = tried.contains("start", node.name);
@@ -356,7 +357,7 @@ Decision final_step(FormFacts const& facts, Blueprint const& cluster)
     for (auto const& member : first_member(facts, cluster).members) {
         if (!contains(cluster.nodes, member)) {
             return Stuck{member, "it is a member of the cluster, and not in its file",
-                         fmt::format("Add it to the file, or remove it: rmqha cluster forget {}", member)};
+                         "Add it to the file, or remove it: " + base::command("rmqha cluster forget {}", member)};
         }
     }
     for (auto const& [name, running] : facts.running) {
@@ -365,9 +366,9 @@ Decision final_step(FormFacts const& facts, Blueprint const& cluster)
         }
         if (!running.others.empty()) {
             auto const& [key, other] = *running.others.begin();
-            return Stuck{
-                name, fmt::format("the setting {} is not in force: {}", key, other.reason),
-                "Correct that, restart the node (rmqha cluster rolling-restart), and run the same command again."};
+            return Stuck{name, fmt::format("the setting {} is not in force: {}", key, other.reason),
+                         base::advice("Correct that, restart the node ({}), and run the same command again.",
+                                      base::command("rmqha cluster rolling-restart"))};
         }
     }
     return procedure::Done{};

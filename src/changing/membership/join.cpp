@@ -1,5 +1,6 @@
 #include "membership/join.hpp"
 
+#include "base/advice.hpp"
 #include "recover/replacement.hpp"
 #include "recover/stall.hpp"
 #include "release/features.hpp"
@@ -19,8 +20,12 @@ using recover::Node;
 using Words = std::vector<std::string>;
 
 constexpr auto k_write_time = std::chrono::seconds(30); // without a majority a change of metadata gets no answer
-constexpr auto* k_form_remedy =
-    "To give a new installation the cluster's cookie, plugins and settings, and join it: rmqha cluster form FILE";
+
+base::Advice form_remedy()
+{
+    return "To give a new installation the cluster's cookie, plugins and settings, and join it: " +
+           base::command("rmqha cluster form FILE");
+}
 
 /// "27" of "27.3.4".
 std::string erlang_release(std::string const& version)
@@ -56,14 +61,14 @@ std::optional<Stuck> unlike_flags(Node const& joiner, Node const& peer)
         return Stuck{
             joiner.name,
             fmt::format("it has feature flags enabled that the cluster does not have: {}", fmt::join(more, ", ")),
-            fmt::format("Enable them in the cluster first, which cannot be undone: rmqha cluster enable-flags {}",
-                        fmt::join(more, " "))};
+            "Enable them in the cluster first, which cannot be undone: " +
+                base::command("rmqha cluster enable-flags {}", more)};
     }
     if (auto const unknown = flags_beyond(peer, joiner, false); !unknown.empty()) {
         return Stuck{joiner.name,
                      fmt::format("it does not know feature flags that the cluster uses: {}", fmt::join(unknown, ", ")),
                      joiner.version == peer.version
-                         ? "Enable the cluster's plugins on it, and try again. " + std::string(k_form_remedy)
+                         ? "Enable the cluster's plugins on it, and try again. " + form_remedy()
                          : fmt::format("Install RabbitMQ {} on it, with the cluster's plugins enabled, and try again.",
                                        peer.version)};
     }
@@ -76,8 +81,8 @@ std::optional<Stuck> unlike_cookies(Node const& joiner, Node const& peer)
         return std::nullopt; // when one is not known, `reached` tells
     }
     return Stuck{joiner.name, fmt::format("its Erlang cookie differs from that of {}", peer.name),
-                 fmt::format("Copy {} of {} to {} of {}, restart {}, and try again. {}", peer.places.cookie, peer.name,
-                             joiner.places.cookie, joiner.name, joiner.name, k_form_remedy)};
+                 base::advice("Copy {} of {} to {} of {}, restart {}, and try again. {}", peer.places.cookie, peer.name,
+                              joiner.places.cookie, joiner.name, joiner.name, form_remedy())};
 }
 
 /// What keeps the node out whatever is given up.
@@ -86,7 +91,7 @@ std::optional<Stuck> hindrance(JoinFacts const& facts)
     auto const& [joiner, peer, holdings, no_holdings, reached, stamp] = facts;
     if (joiner.members.size() > 1) {
         return Stuck{joiner.name, fmt::format("it is a member of another cluster: {}", fmt::join(joiner.members, ", ")),
-                     fmt::format("Remove it from that one first: rmqha cluster forget {}", joiner.name)};
+                     "Remove it from that one first: " + base::command("rmqha cluster forget {}", joiner.name)};
     }
     for (auto const& unlike :
          {unlike_versions(joiner, peer), unlike_flags(joiner, peer), unlike_cookies(joiner, peer)}) {
@@ -99,7 +104,7 @@ std::optional<Stuck> hindrance(JoinFacts const& facts)
     auto const running = peer.running.size() - (contains(peer.running, joiner.name) ? 1U : 0U);
     if (running < members / 2 + 1) {
         return Stuck{peer.name, fmt::format("only {} of {} members of its cluster are running", running, members),
-                     "Bring them back first: rmqha failover recover --cluster"};
+                     "Bring them back first: " + base::command("rmqha failover recover --cluster")};
     }
     if (reached == false) {
         return Stuck{joiner.name, fmt::format("its Erlang node cannot reach {}", peer.name),

@@ -95,7 +95,8 @@ std::vector<HostFile> tls_files_for(std::filesystem::path const& directory, std:
         auto const text = base::read_file(source);
         if (!text) {
             throw base::Error(base::ExitCode::config, fmt::format("cannot read {}: no such file", source.string()),
-                              fmt::format("Create it: rmqha cluster tls init {} -o {}", host, directory.string()));
+                              "Create it: " +
+                                  base::command("rmqha cluster tls init {} -o {}", host, directory.string()));
         }
         files.push_back({.node = node, .path = path, .text = *text});
     }

@@ -52,7 +52,7 @@ std::optional<procedure::Stuck> Joining::take(Step const& step)
         if (step.code != "join") {
             throw;
         }
-        throw base::Error(error.code(), fmt::format("{}\n{}", error.what(), undo()), error.hint());
+        throw base::Error(error.code(), error.what(), base::joined({undo(), error.hint()}, "\n"));
     }
 }
 
@@ -104,7 +104,7 @@ bool Joining::reaches_peer() const
 }
 
 /// Returns how the joiner was left.
-std::string Joining::undo() const
+base::Advice Joining::undo() const
 {
     auto step = undo_step(m_joiner, m_peer);
     auto const seen = recover::look_at(m_world.runner, m_peer, m_world.clock.now() + k_look_time, m_never);
@@ -122,8 +122,8 @@ std::string Joining::undo() const
         }
     }
     if (!problem.empty()) {
-        return fmt::format("the join could not be undone completely ({}): remove it with rmqha cluster forget {}",
-                           problem, m_joiner);
+        return base::advice("the join could not be undone completely ({}): remove it with {}", problem,
+                            base::command("rmqha cluster forget {}", m_joiner));
     }
     return member ? m_joiner + " was removed again; it is empty, and RabbitMQ is stopped there"
                   : m_joiner + " runs again as before";

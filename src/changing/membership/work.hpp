@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "base/stop.hpp"
 #include "membership/join.hpp"
 #include "procedure/procedure.hpp"
@@ -40,7 +41,7 @@ private:
     JoinFacts look();
     procedure::Decision complete_members(std::vector<std::string> const& running) const;
     bool reaches_peer() const;
-    std::string undo() const;
+    base::Advice undo() const;
     std::string try_repeatedly(procedure::Command const& command) const;
 
     std::string m_joiner;

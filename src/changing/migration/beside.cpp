@@ -1,5 +1,6 @@
 #include "migration/beside.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "migration/arguments.hpp"
 #include "topology/binding_arguments.hpp"
@@ -129,11 +130,12 @@ void add_left_behind(Reach const& reach, Facts const& facts, Models const& model
                              .object = {Kind::queue, name},
                              .key = k_left_behind,
                              .text = fmt::format("only classic queues are migrated; {}", held_text(facts, name)),
-                             .remedy = fmt::format("{} its messages with `rmqha queue {}`.",
-                                                   models.after.queue(name) == nullptr
-                                                       ? "Declare and bind it in the target, then transfer"
-                                                       : "Transfer",
-                                                   queue->type == "stream" ? "copy" : "move")});
+                             .remedy = base::advice("{} its messages with `{}`.",
+                                                    models.after.queue(name) == nullptr
+                                                        ? "Declare and bind it in the target, then transfer"
+                                                        : "Transfer",
+                                                    queue->type == "stream" ? base::command("rmqha queue copy")
+                                                                            : base::command("rmqha queue move"))});
         }
     }
     for (auto const& exchange : facts.source.exchanges) {
@@ -143,7 +145,8 @@ void add_left_behind(Reach const& reach, Facts const& facts, Models const& model
                              .object = {Kind::exchange, exchange.name},
                              .key = "unused-exchange",
                              .text = "not declared in the target, because it leads to no queue that is migrated",
-                             .remedy = "If clients need it, create it with `rmqha setup apply`."});
+                             .remedy = base::advice("If clients need it, create it with `{}`.",
+                                                    base::command("rmqha setup apply"))});
         }
     }
 }
@@ -156,8 +159,9 @@ void add_notes(Reach const& reach, Facts const& facts, std::vector<Difference>& 
              .object = {Kind::queue, queue->name},
              .key = "companion",
              .text = "not a classic queue: it is declared in the target as it is, and its messages stay here",
-             .remedy = queue->type == "stream" ? "Copy them with `rmqha queue copy`."
-                                               : "Move them with `rmqha queue move`."});
+             .remedy = queue->type == "stream"
+                           ? base::advice("Copy them with `{}`.", base::command("rmqha queue copy"))
+                           : base::advice("Move them with `{}`.", base::command("rmqha queue move"))});
     }
     std::vector<std::string> missing;
     auto const* const links = management::value_of(facts.links);
@@ -171,7 +175,8 @@ void add_notes(Reach const& reach, Facts const& facts, std::vector<Difference>& 
                          .text = links == nullptr
                                      ? "shovels and federation upstreams are not copied, and this user cannot list them"
                                      : fmt::format("not copied to the target: {}", fmt::join(missing, ", ")),
-                         .remedy = "Create those that the target needs with `rmqha setup apply`."});
+                         .remedy = base::advice("Create those that the target needs with `{}`.",
+                                                base::command("rmqha setup apply"))});
     }
 }
 

@@ -1,5 +1,7 @@
 #include "migration/declares.hpp"
 
+#include "base/advice.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -52,9 +54,9 @@ std::optional<Reason> declare_objection(Successor const& queue, Facts const& fac
         reason.setting = k_relaxed_setting;
     }
     if (!untyped_passes && type != "classic") {
-        reason.remedy += fmt::format("{}Make classic the default queue type of the vhost: rabbitmqctl "
-                                     "update_vhost_metadata VHOST --default-queue-type classic.",
-                                     reason.remedy.empty() ? "" : " ");
+        reason.remedy +=
+            base::advice("{}Make classic the default queue type of the vhost: {}.", reason.remedy.empty() ? "" : " ",
+                         base::command("rabbitmqctl update_vhost_metadata VHOST --default-queue-type classic"));
     }
     return reason;
 }

@@ -74,9 +74,9 @@ base::Error not_emptied(std::string const& queue, Handover reason, std::string c
                             state)};
     }
     return {base::ExitCode::unavailable, fmt::format("queue \"{}\" still receives messages, or has consumers", queue),
-            fmt::format("{} Stop its consumers, and the publishers that use the default exchange: `rmqha queue why` "
-                        "shows them. Then run the same command again.",
-                        state)};
+            base::advice("{} Stop its consumers, and the publishers that use the default exchange: `{}` shows them. "
+                         "Then run the same command again.",
+                         state, base::command("rmqha queue why"))};
 }
 
 class BatchRun {
@@ -208,7 +208,7 @@ private:
             finish(job); // all but this was done
             if (!now) {
                 throw base::Error(base::ExitCode::no, fmt::format("queue \"{}\": no such queue", job.queue()),
-                                  "See `rmqha queue list`.");
+                                  base::advice("See `{}`.", base::command("rmqha queue list")));
             }
         }
     }

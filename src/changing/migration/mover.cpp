@@ -70,8 +70,8 @@ Pass Mover::move(session::Session& source, session::Session& target, Queues cons
         auto const& first = obstacles.front();
         throw base::Error(
             base::ExitCode::partial, fmt::format("{}: {}", title_of(first.object), first.text),
-            fmt::format("Nothing is lost. {}{}Run the same command again; to go ahead anyway, add --accept {}.",
-                        first.remedy, first.remedy.empty() ? "" : " ", first.key));
+            base::advice("Nothing is lost. {}{}Run the same command again; to go ahead anyway, add --accept {}.",
+                         first.remedy, first.remedy.empty() ? "" : " ", first.key));
     }
     move.run(progress ? progress() : nullptr);
     auto const& result = move.report();

@@ -1,5 +1,6 @@
 #include "migration/plan.hpp"
 
+#include "base/advice.hpp"
 #include "migration/arguments.hpp"
 #include "migration/beside.hpp"
 #include "migration/gap.hpp"
@@ -109,8 +110,8 @@ private:
         auto& reason = queue.reasons.front();
         auto const* const application = topology::application_of(m_source, queue.name);
         if (application != nullptr) {
-            reason.remedy = fmt::format("It seems to belong to {}. {}{}{}", application->name, application->for_quorum,
-                                        reason.remedy.empty() ? "" : " ", reason.remedy);
+            reason.remedy = base::advice("It seems to belong to {}. {}{}{}", application->name, application->for_quorum,
+                                         reason.remedy.empty() ? "" : " ", reason.remedy);
         }
         queue.follows = m_facts.mode == Mode::elsewhere && reason.key == k_transient &&
                         std::ranges::count(m_facts.target.queues, queue.name, &topology::Queue::name) > 0;
@@ -137,8 +138,9 @@ private:
                      .text = fmt::format(R"(in the target, clients would declare its delay queue "{}" as a quorum )"
                                          "queue, which expires with the jobs in it",
                                          delay),
-                     .remedy = "Make classic the default queue type of that vhost: rabbitmqctl update_vhost_metadata "
-                               "VHOST --default-queue-type classic."});
+                     .remedy = base::advice(
+                         "Make classic the default queue type of that vhost: {}.",
+                         base::command("rabbitmqctl update_vhost_metadata VHOST --default-queue-type classic"))});
             }
         }
     }

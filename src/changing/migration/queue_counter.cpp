@@ -1,5 +1,6 @@
 #include "migration/queue_counter.hpp"
 
+#include "base/advice.hpp"
 #include "base/encoding.hpp"
 #include "base/units.hpp"
 #include "migration/facts.hpp"
@@ -17,8 +18,9 @@ namespace rmqha::migration {
 base::Error withheld_error(std::string const& queue, std::uint64_t messages, base::ExitCode code)
 {
     return {code, fmt::format("{} has {}", queue_title(queue), transfer::withheld_text(messages)),
-            "Nothing is lost, but they cannot be moved yet. `rmqha queue why` shows what they wait for. Run the same "
-            "command again when they are ready."};
+            base::advice("Nothing is lost, but they cannot be moved yet. `{}` shows what they wait for. Run the same "
+                         "command again when they are ready.",
+                         base::command("rmqha queue why"))};
 }
 
 QueueCounter::QueueCounter(session::Session& session, SessionFor session_for)
@@ -57,10 +59,11 @@ Contents QueueCounter::count(std::string const& queue, std::optional<base::TimeP
     auto const ready = count.ready.lower_bound();
     bool const is_known = since ? count.total.exact || count.total.lower_bound() > 0 : count.withheld.has_value();
     if (!is_known || !count.consumers || count.is_gone) {
-        throw base::Error(base::ExitCode::unavailable,
-                          fmt::format("{} does not report its messages{}{}", queue_title(queue),
-                                      count.problem.empty() ? "" : ": ", count.problem),
-                          "Check it with `rmqha queue status`, then run the same command again.");
+        throw base::Error(
+            base::ExitCode::unavailable,
+            fmt::format("{} does not report its messages{}{}", queue_title(queue), count.problem.empty() ? "" : ": ",
+                        count.problem),
+            base::advice("Check it with `{}`, then run the same command again.", base::command("rmqha queue status")));
     }
     return {.ready = ready,
             .held = count.unacknowledged.lower_bound(),

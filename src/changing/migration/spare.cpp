@@ -27,7 +27,8 @@ topology::Arguments noted_arguments(topology::Queue const& spare, char const* ke
     if (!json.is_object()) {
         throw base::Error(base::ExitCode::data,
                           fmt::format("queue \"{}\" was not declared by this command", spare.name),
-                          "Move its messages with `rmqha queue move`, delete it, and run the command again.");
+                          base::advice("Move its messages with `{}`, delete it, and run the command again.",
+                                       base::command("rmqha queue move")));
     }
     topology::Arguments arguments;
     for (auto const& [name, value] : json.items()) {

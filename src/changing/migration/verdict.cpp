@@ -400,7 +400,7 @@ std::vector<Reason> reasons_to_stay(topology::Queue const& queue, Facts const& f
                                     std::set<std::string> const& accepted)
 {
     std::vector<Reason> reasons;
-    auto const stays = [&](std::string key, std::string text, std::string remedy = {}) {
+    auto const stays = [&](std::string key, std::string text, base::Advice remedy = {}) {
         reasons.push_back({.verdict = Verdict::stays_classic,
                            .key = std::move(key),
                            .text = std::move(text),

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "migration/facts.hpp"
 #include "migration/policies.hpp"
 #include "release/features.hpp"
@@ -30,7 +31,7 @@ struct Reason {
     Verdict verdict = Verdict::ready;
     std::string key; ///< "x-max-priority", "global-prefetch": what --accept names
     std::string text{};
-    std::string remedy{};               ///< a full sentence, or empty
+    base::Advice remedy{};              ///< a full sentence, or empty
     std::vector<std::string> clients{}; ///< which programs, by user, address and name
     std::string setting{};              ///< line of rabbitmq.conf that helps, on every node
     bool acceptable = true;             ///< --accept overrides it

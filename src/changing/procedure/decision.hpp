@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "runner/runner.hpp"
 
 #include <map>
@@ -91,7 +92,7 @@ struct Wait {
 struct Stuck {
     std::string node;
     std::string reason;
-    std::string remedy;
+    base::Advice remedy;
     std::vector<Command> commands = {}; ///< that the remedy ends with
 };
 using Decision = std::variant<Done, Step, Wait, Stuck>;

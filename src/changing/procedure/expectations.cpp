@@ -1,5 +1,7 @@
 #include "procedure/expectations.hpp"
 
+#include "base/advice.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -44,16 +46,16 @@ std::optional<Stuck> Expectations::objection_to(Step const& next) const
 {
     for (auto const& node : next.expects.discards) {
         if (m_kept.contains(node)) {
-            return Stuck{
-                node,
-                fmt::format("its data was to go on, but the next step, \"{}\", would discard it: {}", next.code,
-                            next.reason),
-                "Nothing more was done. See what has happened, and save the messages that you need, before you run "
-                "the same command again: rmqha failover diagnose"};
+            return Stuck{node,
+                         fmt::format("its data was to go on, but the next step, \"{}\", would discard it: {}",
+                                     next.code, next.reason),
+                         "Nothing more was done. See what has happened, and save the messages that you need, before "
+                         "you run the same command again: " +
+                             base::command("rmqha failover diagnose")};
         }
     }
     if (m_last == StepKey(next.code, next.node) && was_in_vain(next)) {
-        return Stuck{next.node, failure_of(next), "See why: rmqha failover diagnose"};
+        return Stuck{next.node, failure_of(next), "See why: " + base::command("rmqha failover diagnose")};
     }
     return std::nullopt;
 }

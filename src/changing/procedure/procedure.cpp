@@ -79,9 +79,9 @@ private:
             stuck->reason =
                 fmt::format("no progress for {}: {}", base::format_duration(wait.progress.patience), stuck->reason);
             stuck->remedy =
-                found + (stuck->remedy.empty()
-                             ? "To wait longer, run the same command again. To see more: rmqha failover diagnose"
-                             : stuck->remedy);
+                found + (stuck->remedy.empty() ? "To wait longer, run the same command again. To see more: " +
+                                                     base::command("rmqha failover diagnose")
+                                               : stuck->remedy);
         }
         return decision;
     }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "procedure/decision.hpp"
 #include "procedure/journal.hpp"
@@ -34,7 +35,7 @@ struct World {
     std::function<void(Step&)> completes = {};      ///< adds to a step before it is shown; may be null
     std::function<void(Step const&)> prepares = {}; ///< just before a step is taken; throws Error; may be null
     /// What the logs say of a node that was waited for in vain, with a remedy; may be empty, or null.
-    std::function<std::string(std::string const& node)> diagnosis = {};
+    std::function<base::Advice(std::string const& node)> diagnosis = {};
 };
 
 /// A step that fails in the same way again after this time is not tried a third time.

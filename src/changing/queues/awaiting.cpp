@@ -1,5 +1,6 @@
 #include "queues/awaiting.hpp"
 
+#include "base/advice.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
 #include "management/fields.hpp"
@@ -70,12 +71,14 @@ std::set<std::string> queues_to_drain(topology::Model const& model, Choice const
         if (model.queue(name) == nullptr) {
             throw base::Error(
                 base::ExitCode::no, fmt::format(R"(queue "{}" in vhost "{}": no such queue)", name, vhost),
-                "See `rmqha queue list`, or choose the vhost with --vhost." + base::did_you_mean(name, known));
+                base::advice("See `{}`, or choose the vhost with --vhost.", base::command("rmqha queue list")) +
+                    base::did_you_mean(name, known));
         }
     }
     if (names.empty()) {
-        throw base::Error(base::ExitCode::no, fmt::format(R"(no queue in vhost "{}" matches)", vhost),
-                          "See `rmqha queue list`, or choose the vhost with --vhost.");
+        throw base::Error(
+            base::ExitCode::no, fmt::format(R"(no queue in vhost "{}" matches)", vhost),
+            base::advice("See `{}`, or choose the vhost with --vhost.", base::command("rmqha queue list")));
     }
     return names;
 }

@@ -19,8 +19,9 @@ namespace rmqha::queues {
 void check_queue_choice(Choice const& choice)
 {
     if (choice.names.empty() && choice.pattern.empty() && !choice.all) {
-        throw base::Error(base::ExitCode::usage, "no queue given",
-                          "Name a queue, or give --pattern. See `rmqha queue list`.");
+        throw base::Error(
+            base::ExitCode::usage, "no queue given",
+            base::advice("Name a queue, or give --pattern. See `{}`.", base::command("rmqha queue list")));
     }
     policy::Pattern const readable(choice.pattern);
 }
@@ -107,7 +108,8 @@ std::vector<Listed> chosen_queues(session::Session& session, View const& view, C
         if (!choice.if_exists && !std::ranges::contains(known, name)) {
             throw base::Error(
                 base::ExitCode::no, fmt::format(R"(queue "{}" in vhost "{}": no such queue)", name, vhost),
-                "See `rmqha queue list`, or choose the vhost with --vhost." + base::did_you_mean(name, known));
+                base::advice("See `{}`, or choose the vhost with --vhost.", base::command("rmqha queue list")) +
+                    base::did_you_mean(name, known));
         }
     }
     sort_by_name(chosen);

@@ -1,12 +1,12 @@
 #include "queues/listing.hpp"
 
+#include "base/advice.hpp"
 #include "base/broker_tool.hpp"
-#include "queues/members.hpp"
-
 #include "flow/codes.hpp"
 #include "health/flow_findings.hpp"
 #include "health/members.hpp"
 #include "health/queues.hpp"
+#include "queues/members.hpp"
 
 #include <fmt/format.h>
 
@@ -77,7 +77,7 @@ void add_unknown_dead_letters(Listed& one)
                                 .severity = health::Severity::unknown,
                                 .object = health::queue_object(queue),
                                 .evidence = "cannot check whether dead letters are filling it: " + problem->reason,
-                                .remedy = "rmqha monitor check backlog",
+                                .remedy = base::command("rmqha monitor check backlog"),
                                 .cause = health::k_dead_letters});
     }
 }

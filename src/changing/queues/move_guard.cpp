@@ -1,5 +1,6 @@
 #include "queues/move_guard.hpp"
 
+#include "base/advice.hpp"
 #include "queues/members.hpp"
 
 #include <fmt/format.h>
@@ -83,10 +84,12 @@ void await_members_in_sync(session::Session& session, ExpectedMembers const& exp
             moved = clock.now();
         }
         if (bool const late = clock.now() >= expected.deadline; late || clock.now() - moved >= k_stall_timeout) {
-            throw base::Error(late ? base::ExitCode::timeout : base::ExitCode::no,
-                              fmt::format("{}: not spread over the zones: {}", expected.subject, obstacle.reason),
-                              "Check it with `rmqha queue status`, then run the same command again. With "
-                              "--ignore-zones, no member is moved.");
+            throw base::Error(
+                late ? base::ExitCode::timeout : base::ExitCode::no,
+                fmt::format("{}: not spread over the zones: {}", expected.subject, obstacle.reason),
+                base::advice(
+                    "Check it with `{}`, then run the same command again. With --ignore-zones, no member is moved.",
+                    base::command("rmqha queue status")));
         }
         clock.sleep_until(clock.now() + std::chrono::milliseconds(500), session.stop);
     }

@@ -1,5 +1,6 @@
 #include "queues/rebalance.hpp"
 
+#include "base/advice.hpp"
 #include "output/console.hpp"
 #include "queues/view.hpp"
 #include "runner/tool.hpp"
@@ -112,7 +113,8 @@ Leaders Rebalancer::await_settled(base::TimePoint deadline, std::function<std::s
         if (clock.now() >= deadline) {
             console.clear_progress();
             throw base::Error(base::ExitCode::timeout, "the deadline passed while leaders were still moving",
-                              "The broker continues. Check progress with `rmqha queue rebalance --dry-run`.");
+                              base::advice("The broker continues. Check progress with `{}`.",
+                                           base::command("rmqha queue rebalance --dry-run")));
         }
     }
 }

@@ -20,8 +20,8 @@ Repair repair_of(health::Queue const& queue, RepairWorld const& world)
     if (!is_replicated(queue)) {
         repair.refusal = queue.mirrors.has_value() ? "a mirrored queue's replicas follow its policy"
                                                    : "a classic queue has one replica";
-        repair.remedy =
-            queue.mirrors.has_value() ? "rmqha policy set-ha" : "declare a quorum queue and move its messages there";
+        repair.remedy = queue.mirrors.has_value() ? base::command("rmqha policy set-ha")
+                                                  : "declare a quorum queue and move its messages there";
         return repair;
     }
     if (queue.members.empty()) {
@@ -66,8 +66,9 @@ Repair repair_of(health::Queue const& queue, RepairWorld const& world)
     if (repair.steps.empty() && !useless.empty()) {
         repair.refusal =
             fmt::format("its members on {} do not take part, though their nodes run", fmt::join(useless, ", "));
-        repair.remedy = "See what they report with `rmqha queue status`: one that has stopped comes back when its node "
-                        "restarts.";
+        repair.remedy =
+            base::advice("See what they report with `{}`: one that has stopped comes back when its node restarts.",
+                         base::command("rmqha queue status"));
     } else if (world.zones.allows_spreading()) {
         repair.members = std::move(kept);
         spread_members(queue, world, repair);

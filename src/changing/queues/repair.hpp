@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "health/snapshot.hpp"
 #include "zones/layout.hpp"
 
@@ -25,7 +26,7 @@ struct RepairStep {
 struct Repair {
     std::vector<RepairStep> steps; ///< in this order, each after the one before has taken effect
     std::string refusal;           ///< empty: the steps can be taken
-    std::string remedy;            ///< of the refusal
+    base::Advice remedy;           ///< of the refusal
     std::size_t short_of = 0;      ///< members that cannot be added, as no node is left for them
     std::vector<std::string> down; ///< its members on nodes of the cluster that do not run: they stay
     std::vector<std::string> members{};        ///< after the steps; only where they are spread over zones

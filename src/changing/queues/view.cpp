@@ -38,8 +38,8 @@ void warn_of_other_clusters(session::Session& session, health::Snapshot const& s
     if (std::ranges::any_of(snapshot.nodes,
                             [&](auto const& node) { return health::is_cluster_of_its_own(node, snapshot); })) {
         session.console.warn_incomplete(
-            "the nodes belong to different clusters, and only the queues of one are seen here; see "
-            "`rmqha monitor status`");
+            base::advice("the nodes belong to different clusters, and only the queues of one are seen here; see `{}`",
+                         base::command("rmqha monitor status")));
     }
 }
 

@@ -1,5 +1,6 @@
 #include "queues/why.hpp"
 
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/balance_text.hpp"
@@ -137,7 +138,7 @@ Explanation why_waiting(QueuePath const& path)
                 .reason = traffic.consumed().recent == 0
                               ? "its consumers have acknowledged no message in the last minute"
                               : "its consumers have taken too few messages in the last minute to show a rate",
-                .next = flow::queue_command("why", queue.key) + " --observe 1m"};
+                .next = flow::queue_command("rmqha queue why --observe 1m", queue.key)};
     }
     return {.verdict = Verdict::unknown,
             .stage = Stage::consumers,
@@ -181,14 +182,14 @@ std::optional<Explanation> why_unread(QueuePath const& path)
                        .stage = Stage::consumers,
                        .reason = flow::connections_text(waiting, path.facts) + (waiting.size() > 1 ? " ask" : " asks") +
                                  " for no more messages at the moment: stuck, or busy",
-                       .next = flow::queue_command("why", path.queue.key) + " --observe 1m --stuck-after 1m"};
+                       .next = flow::queue_command("rmqha queue why --observe 1m --stuck-after 1m", path.queue.key)};
 }
 
 /// The queue is empty, and nothing passes through it.
 Explanation why_empty(QueuePath const& path)
 {
-    auto const list = fmt::format("rmqha setup set binding EXCHANGE --vhost {} destination={} routing_key=KEY",
-                                  base::shell_word(path.queue.key.first), base::shell_word(path.queue.key.second));
+    auto const list = base::command("rmqha setup set binding EXCHANGE --vhost {} destination={} routing_key=KEY",
+                                    path.queue.key.first, path.queue.key.second);
     if (!path.delayed.empty()) {
         return {.verdict = Verdict::idle,
                 .stage = Stage::bindings,
@@ -236,7 +237,8 @@ Explanation why_empty(QueuePath const& path)
                                             : "nothing is published to it, or to the exchanges that it is bound to",
             .next = path.bindings.empty()
                         ? "if you expect messages, start its publishers, or restore its binding: " + list
-                        : "if you expect messages, check that its publishers are running: rmqha client list"};
+                        : "if you expect messages, check that its publishers are running: " +
+                              base::command("rmqha client list")};
 }
 
 /// Its shovel acknowledges each message, which then reaches no queue.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "queues/queue_path.hpp"
 
 #include <optional>
@@ -19,7 +20,7 @@ struct Explanation {
     bool partly = false;          ///< other messages are consumed
     bool is_at_risk = false;      ///< they flow or none come, but the queue has a finding
     std::string reason{};
-    std::string next{};
+    base::Advice next{};
     std::optional<base::Duration> empty_in{}; ///< at the rate of the last 20 s
     std::optional<base::Duration> full_in{};
     Caveat caveat = Caveat::none;

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "recover/decision.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/recency.hpp"
@@ -224,9 +225,9 @@ Decision without_the_last(Facts const& facts, Wanted const& wanted, Tried const&
                      fmt::format("a node that stopped later does not come back: {}: {}", stuck.node, stuck.reason));
     }
     return Stuck{stuck.node, stuck.reason,
-                 fmt::format("{}\nThe other nodes wait for the one that stopped last. If it is lost, {} can start "
-                             "without the changes made after it stopped: --force-boot",
-                             remedy, best->name)};
+                 base::advice("{}\nThe other nodes wait for the one that stopped last. If it is lost, {} can start "
+                              "without the changes made after it stopped: --force-boot",
+                              remedy, best->name)};
 }
 
 /// Forgetting the lost ones takes the majority that went with them.
@@ -277,7 +278,7 @@ Node const* last_to_stop(Facts const& facts)
     return last;
 }
 
-std::string rescue_advice(Facts const& facts, Tried const& tried, std::vector<Stuck> const& failed)
+base::Advice rescue_advice(Facts const& facts, Tried const& tried, std::vector<Stuck> const& failed)
 {
     Names lost;
     for (auto const& node : facts.nodes) {
@@ -290,9 +291,8 @@ std::string rescue_advice(Facts const& facts, Tried const& tried, std::vector<St
     }
     return lost.empty() || lost.size() == facts.nodes.size()
                ? ""
-               : fmt::format("\nIf the data of {} is lost for good, the others can continue without it: rmqha failover "
-                             "recover --lost {}",
-                             fmt::join(lost, " and "), fmt::join(lost, " "));
+               : base::advice("\nIf the data of {} is lost for good, the others can continue without it: {}",
+                              fmt::join(lost, " and "), base::command("rmqha failover recover --lost {}", lost));
 }
 
 void add_force_boot(std::vector<Command>& commands, Node const& node)

@@ -27,7 +27,8 @@ using Words = std::vector<std::string>;
 std::optional<Stuck> hindrance(Node const& node, Wanted const& wanted)
 {
     if (!node.alarms) {
-        return Stuck{node.name, "does not report whether an alarm blocks publishers", "Check: rmqha monitor status"};
+        return Stuck{node.name, "does not report whether an alarm blocks publishers",
+                     "Check: " + base::command("rmqha monitor status")};
     }
     if (!node.alarms->empty()) {
         auto const& [where, resource] = node.alarms->front();
@@ -47,7 +48,7 @@ std::optional<Stuck> hindrance(Node const& node, Wanted const& wanted)
     if (wanted.node.empty() && !node.drained.known().empty()) {
         auto const& drained = node.drained->front();
         return Stuck{drained, "in maintenance mode: accepts no clients and leads no queues",
-                     "When maintenance is finished: rmqha failover recover " + drained};
+                     "When maintenance is finished: " + base::command("rmqha failover recover {}", drained)};
     }
     return std::nullopt;
 }
@@ -62,8 +63,8 @@ Decision whole(Facts const& facts, Wanted const& wanted)
         auto const gone = std::ranges::find_if(down, [&](auto const& member) { return contains(lost, member); });
         if (gone != down.end()) {
             return Stuck{*gone, fmt::format("lost, but still a member for {}", node->name),
-                         fmt::format("Remove it from the cluster and its queues: rmqha failover recover --lost {}",
-                                     fmt::join(lost, " "))};
+                         "Remove it from the cluster and its queues: " +
+                             base::command("rmqha failover recover --lost {}", lost)};
         }
         if (auto const missing = facts.missing(down); !missing.empty()) {
             return Stuck{missing,
@@ -74,7 +75,7 @@ Decision whole(Facts const& facts, Wanted const& wanted)
         }
         if (!down.empty()) {
             return Stuck{down.front(), "this member of the cluster is still down",
-                         "Recover it, too: rmqha failover recover --cluster"};
+                         "Recover it, too: " + base::command("rmqha failover recover --cluster")};
         }
     }
     for (auto const* const node : facts.serving()) {
@@ -161,11 +162,12 @@ std::optional<Stuck> stuck_at_seen(Facts const& facts, std::set<std::string> con
                                                             facts.orchestrator.member(node.name) == nullptr);
         if (lost_sight && seen.contains(node.name) && !tried.started.contains(node.name)) {
             auto const& why = !node.unreached.empty() ? node.unreached : node.no_answer;
-            return Stuck{node.name,
-                         fmt::format("running and accepting clients, but rmqha cannot manage it on its host{}{}",
-                                     why.empty() ? "" : ": ", why),
-                         "To check the cluster: rmqha failover detect\nHow "
-                         "rmqha reaches the nodes' hosts: rmqha(1), NODE HOSTS"};
+            return Stuck{
+                node.name,
+                fmt::format("running and accepting clients, but rmqha cannot manage it on its host{}{}",
+                            why.empty() ? "" : ": ", why),
+                base::advice("To check the cluster: {}\nHow rmqha reaches the nodes' hosts: rmqha(1), NODE HOSTS",
+                             base::command("rmqha failover detect"))};
         }
     }
     return std::nullopt;
@@ -182,8 +184,8 @@ Stuck stuck_at_host(Node const& node)
 {
     return {node.name, node.unreached,
             "It may still be running: bring its host back, or let rmqha log in there, and try again.\nIf it is lost "
-            "for good, go on without it and its data: rmqha failover recover --lost " +
-                node.name};
+            "for good, go on without it and its data: " +
+                base::command("rmqha failover recover --lost {}", node.name)};
 }
 
 /// As step_for_node(), but a node is not started with its data while those that serve are clusters of their own: they
@@ -202,10 +204,12 @@ Decision step_for_member(Facts const& facts, std::string const& name, Tried cons
         state.membership != Membership::disputed || tried.renewed.contains(name)) {
         return decision;
     }
-    return Stuck{name, fmt::format("has data, but {} runs as a cluster of its own", peers.front()->name),
-                 fmt::format("If {0} was reset: stop it, and run rmqha failover recover --cluster\nIf {0} went on "
-                             "without it, it must never start with that data: rmqha failover recover --lost {1}",
-                             peers.front()->name, name)};
+    return Stuck{
+        name, fmt::format("has data, but {} runs as a cluster of its own", peers.front()->name),
+        base::advice(
+            "If {} was reset: stop it, and run {}\nIf {} went on without it, it must never start with that data: {}",
+            peers.front()->name, base::command("rmqha failover recover --cluster"), peers.front()->name,
+            base::command("rmqha failover recover --lost {}", name))};
 }
 
 /// What can be done at once, else what to wait for, else what keeps it. Of separate clusters the smallest comes first,
@@ -226,11 +230,10 @@ Decision step_for_each(Facts const& facts, Wanted const& wanted, Tried const& tr
             if (!is_ambiguous(facts, *step, tried)) {
                 return decision;
             }
-            decision =
-                Stuck{node.name, "this node and the others are separate clusters",
-                      fmt::format(
-                          "Choose the node that joins the other and loses its own data: rmqha failover recover NODE{}",
-                          node.serves ? "" : "\nIf a running one was reset: stop it, and try again.")};
+            decision = Stuck{node.name, "this node and the others are separate clusters",
+                             "Choose the node that joins the other and loses its own data: " +
+                                 base::command("rmqha failover recover NODE") +
+                                 (node.serves ? "" : "\nIf a running one was reset: stop it, and try again.")};
         }
         if (std::holds_alternative<Done>(found) ||
             (std::holds_alternative<Wait>(decision) && std::holds_alternative<Stuck>(found))) {
@@ -266,7 +269,7 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
             return *stuck;
         }
         return Stuck{node, "no other node of its cluster is running",
-                     "Recover the whole cluster: rmqha failover recover --cluster"};
+                     "Recover the whole cluster: " + base::command("rmqha failover recover --cluster")};
     }
     if (wanted.replace && !tried.contains("replace", node) && !tried.contains("join", node)) {
         auto const state = classify(facts, facts.node(node));
@@ -285,8 +288,9 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
     if (auto* const stuck = std::get_if<Stuck>(&decision);
         stuck != nullptr && stuck->commands.empty() && std::ranges::any_of(facts.serving(), lacks_majority)) {
         auto const advice = rescue_advice(facts, tried, {});
+        auto const text = advice.text();
         stuck->remedy +=
-            stuck->remedy.contains(advice.substr(std::min(advice.find("--lost"), advice.size()))) ? "" : advice;
+            stuck->remedy.text().contains(text.substr(std::min(text.find("--lost"), text.size()))) ? "" : advice;
     }
     if (!std::holds_alternative<Done>(decision)) {
         return decision;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "procedure/decision.hpp"
 #include "procedure/expectations.hpp"
 #include "procedure/journal.hpp"
@@ -30,7 +31,8 @@ struct Wanted {
     /// Nodes that were seen to take clients, or to run by their peers' word: whatever their hosts do not tell, they are
     /// neither dead nor lost.
     std::set<std::string> seen = {};
-    std::map<std::string, std::string> node_options = {}; ///< for remedies: what makes a command ask each node alone
+    /// For remedies: what makes a command ask each node alone.
+    std::map<std::string, std::vector<std::string>> node_options = {};
     bool replace = false;                                 ///< `node` begins anew, whatever its state
 };
 
@@ -96,7 +98,7 @@ Node const* last_to_stop(Facts const& facts);
 /// What makes a node with Mnesia boot without waiting for those.
 void add_force_boot(std::vector<Command>& commands, Node const& node);
 /// How to go on without the nodes that cannot boot with the cluster's data. Empty if that would leave all or none.
-std::string rescue_advice(Facts const& facts, Tried const& tried, std::vector<Stuck> const& failed);
+base::Advice rescue_advice(Facts const& facts, Tried const& tried, std::vector<Stuck> const& failed);
 /// For a cluster none of whose nodes serves.
 Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried const& tried);
 /// A wait for a node that runs and serves, by its log or for all that is known, though it did not answer its tools: one

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "recover/decision.hpp"
 #include "recover/given_up.hpp"
 #include "recover/pod_decision.hpp"
@@ -32,7 +33,7 @@ Decision step_for_given_up(Facts cluster, Node const& node, Tried const& tried)
 {
     if (cluster.serving().empty()) {
         return Stuck{node.name, "it was given up, and no node of its cluster is running",
-                     "Recover the whole cluster: rmqha failover recover --cluster"};
+                     "Recover the whole cluster: " + base::command("rmqha failover recover --cluster")};
     }
     cluster.nodes.push_back(node);
     if (node.unreached.empty() && !tried.renewed.contains(node.name) && !has_new_data(cluster, node)) {
@@ -59,7 +60,8 @@ Decision step_for_rejoined(Facts const& cluster, Wanted const& wanted, Tried con
         auto const* const why = is_old ? "it was removed with --lost, and has rejoined with its old data"
                                        : "it was removed with --lost, and may have rejoined with its old data";
         if (!wanted.node.empty() && wanted.node != node->name) {
-            return Stuck{node->name, why, "To bring it back empty: rmqha failover recover --cluster"};
+            return Stuck{node->name, why,
+                         "To bring it back empty: " + base::command("rmqha failover recover --cluster")};
         }
         auto decision = step_to_replace(cluster, *node, tried, why);
         if (auto* const step = std::get_if<Step>(&decision)) {
@@ -82,7 +84,8 @@ Decision step_for_returning(Facts const& facts, Wanted const& wanted, Tried cons
         if (contains(names, node.name) && !meant && runs_with_old_data(facts, node, tried) &&
             !cluster.serving().empty()) {
             return Stuck{node.name, "it was given up, but is running with its old data",
-                         "Stop it at once. To bring it back empty: rmqha failover recover --cluster"};
+                         "Stop it at once. To bring it back empty: " +
+                             base::command("rmqha failover recover --cluster")};
         }
         if (contains(names, node.name) && meant && !contains(wanted.lost, node.name)) {
             returning.push_back(&node);

@@ -1,5 +1,6 @@
 #include "recover/health_check.hpp"
 
+#include "base/advice.hpp"
 #include "health/checks.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
@@ -48,7 +49,7 @@ std::optional<Stuck> objection_among(std::vector<health::Finding> const& finding
             (!of_node || is_member(finding.object.node()))) {
             return Stuck{of_node ? finding.object.node() : facts.serving().front()->name,
                          fmt::format("{} {}: {}", finding.code, finding.object.text(), finding.evidence),
-                         "For all findings, and what to do about them: rmqha monitor check"};
+                         "For all findings, and what to do about them: " + base::command("rmqha monitor check")};
         }
     }
     return std::nullopt;
@@ -73,7 +74,8 @@ HealthCheck make_health_check(session::Session& session, std::vector<std::string
             if (std::ranges::none_of(findings, health::turns_clients_away)) {
                 if (auto const refusal = refused_login(session, snapshot)) {
                     return Stuck{facts.serving().front()->name, "it runs, but rmqha cannot log in: " + *refusal,
-                                 "Correct the login of the context, or see why it is refused: rmqha failover diagnose"};
+                                 "Correct the login of the context, or see why it is refused: " +
+                                     base::command("rmqha failover diagnose")};
                 }
                 health::fail_unless_reached(snapshot);
             }

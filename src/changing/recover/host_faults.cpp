@@ -1,5 +1,6 @@
 #include "recover/host_faults.hpp"
 
+#include "base/advice.hpp"
 #include "base/last_line.hpp"
 #include "base/shell.hpp"
 #include "recover/look.hpp"
@@ -111,10 +112,9 @@ std::optional<Stuck> stuck_at_host_fault(Node const& node)
             node.name,
             fmt::format("its host was renamed: RabbitMQ calls itself {} there, and does not use the data of {}",
                         renaming->to, renaming->from),
-            fmt::format("That data is still in {}. If clients have used {}, save their messages first with "
-                        "rmqha queue dump.\nGive the node its old name, which must resolve on all hosts, and "
-                        "try again:",
-                        parent_of(node.places.data), renaming->to),
+            base::advice("That data is still in {}. If clients have used {}, save their messages first with {}.\nGive "
+                         "the node its old name, which must resolve on all hosts, and try again:",
+                         parent_of(node.places.data), renaming->to, base::command("rmqha queue dump")),
             {stop, {node.name, Words{"sh", "-c", setting}}, {node.name, runner::Act::start}}};
     }
     if (!node.read_only.empty()) {

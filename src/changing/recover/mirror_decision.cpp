@@ -1,5 +1,6 @@
 #include "recover/mirror_decision.hpp"
 
+#include "base/advice.hpp"
 #include "base/first_few.hpp"
 #include "base/shell.hpp"
 #include "erlang/eval.hpp"
@@ -92,11 +93,11 @@ std::optional<Stuck> stuck_at_mirrors(Facts const& facts)
     }
     return Stuck{facts.serving().front()->name,
                  fmt::format("all nodes run, but there is no synchronised mirror for {}", text_of(alone)),
-                 fmt::format("The next failure can empty such a queue. {}: rmqha queue sync --vhost {} -- {}",
-                             alone[0].is_short()
-                                 ? "Synchronising it had no effect. Check the nodes' logs, and try again"
-                                 : "It accepts no messages while it synchronises, so choose the time",
-                             base::shell_word(alone[0].vhost), base::shell_word(alone[0].name))};
+                 base::advice("The next failure can empty such a queue. {}: {}",
+                              alone[0].is_short()
+                                  ? "Synchronising it had no effect. Check the nodes' logs, and try again"
+                                  : "It accepts no messages while it synchronises, so choose the time",
+                              base::command("rmqha queue sync --vhost {} {name}", alone[0].vhost, alone[0].name))};
 }
 
 } // namespace rmqha::recover

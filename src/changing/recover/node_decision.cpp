@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "erlang/eval.hpp"
 #include "orchestrator/remedies.hpp"
 #include "recover/decision.hpp"
@@ -24,7 +25,7 @@ bool is_on_host(Node const& node)
 }
 
 /// What only a person can do about it.
-std::string remedy_of(Facts const& facts, Node const& node, Tried const& tried)
+base::Advice remedy_of(Facts const& facts, Node const& node, Tried const& tried)
 {
     switch (node.life.trouble ? node.life.trouble->kind : Kind::boot_failed) {
     case Kind::disk_full:
@@ -65,9 +66,8 @@ std::string remedy_of(Facts const& facts, Node const& node, Tried const& tried)
     auto const remedy = fmt::format("Check its log: {}", node.places.log);
     return facts.serving(node.name).empty() || tried.emptied.contains(node.name)
                ? remedy
-               : fmt::format(
-                     "{}\nIf its data is beyond repair, bring it back empty: rmqha failover recover {} --replace",
-                     remedy, node.name);
+               : base::advice("{}\nIf its data is beyond repair, bring it back empty: {}", remedy,
+                              base::command("rmqha failover recover {} --replace", node.name));
 }
 
 std::string trouble_text(logs::Event const& trouble)
@@ -99,14 +99,16 @@ Decision join(Facts const& facts, Node const& node, Node const& peer, Tried cons
 {
     if (auto const other = classify(facts, peer).data;
         (other == Data::standalone && !classify(facts, node).is_separate()) || began_after(peer, node)) {
-        return Stuck{peer.name, "runs as a separate cluster", "Recover that node: rmqha failover recover " + peer.name};
+        return Stuck{peer.name, "runs as a separate cluster",
+                     "Recover that node: " + base::command("rmqha failover recover {}", peer.name)};
     }
     if (!node.places.next_data.empty()) {
         return Stuck{
             node.name,
             fmt::format("runs as a separate cluster in {}, but its data should be in {}", node.places.data,
                         node.places.next_data),
-            "If clients have used it, save their messages with rmqha queue dump. Then restart it, and try again:",
+            base::advice("If clients have used it, save their messages with {}. Then restart it, and try again:",
+                         base::command("rmqha queue dump")),
             {{node.name, Act::stop}, {node.name, Act::start}}};
     }
     if (node.members.size() > 1) {
@@ -233,7 +235,7 @@ Stuck stuck_before_log(Facts const& facts, Node node, Tried const& tried)
         return {node.name, "exited during startup: " + node.no_log,
                 "Let rmqha read the log with --runner-sudo or --runner-log-folder, and try again."};
     }
-    Words remedy;
+    std::vector<base::Advice> remedy;
     if (trouble && trouble->kind != Kind::boot_failed) {
         remedy.push_back(remedy_of(facts, node, tried));
     }
@@ -244,7 +246,7 @@ Stuck stuck_before_log(Facts const& facts, Node node, Tried const& tried)
                      : is_on_host(node)       ? "Check its service: " + node.places.status_command
                                               : "Check its container: " + node.places.status_command);
     return {node.name, trouble ? trouble_text(*trouble) : std::string("exited before it wrote to its log"),
-            fmt::format("{}", fmt::join(remedy, "\n"))};
+            base::joined(remedy, "\n")};
 }
 
 /// It is restarted again and again, so its last start has failed, or the one before.

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "recover/decision.hpp"
 
 #include <fmt/format.h>
@@ -91,7 +92,7 @@ std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wan
                      "A restart did not help. Check the network, and the log: " + facts.node(first).places.log};
     }
     if (!wanted.node.empty() && losers != std::vector{wanted.node}) {
-        return Stuck{first, reason, "End the partition: rmqha failover recover --cluster"};
+        return Stuck{first, reason, "End the partition: " + base::command("rmqha failover recover --cluster")};
     }
     Step step{.code = "restart",
               .node = first,

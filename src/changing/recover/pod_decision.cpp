@@ -1,5 +1,6 @@
 #include "recover/pod_decision.hpp"
 
+#include "base/advice.hpp"
 #include "orchestrator/obstacles.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/stall.hpp"
@@ -21,11 +22,11 @@ std::optional<Stuck> stuck_at_obstacle(Facts const& facts, Wanted const& wanted)
         bool const may_boot =
             earlier != facts.nodes.end() && (earlier->serves || (earlier->outlived_by && !earlier->life.awaits));
         if (is_meant && !may_boot) {
-            auto remedy = obstacle.remedy;
+            auto remedy = obstacle.remedy.text();
             remedy.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(remedy.front())));
             return Stuck{obstacle.node, obstacle.reason,
-                         fmt::format("{}:{}\nThen: rmqha failover recover --cluster", remedy,
-                                     orchestrator::shown(obstacle.commands))};
+                         base::advice("{}:{}\nThen: {}", remedy, orchestrator::shown(obstacle.commands),
+                                      base::command("rmqha failover recover --cluster"))};
         }
     }
     return std::nullopt;
@@ -39,7 +40,7 @@ std::optional<Stuck> stuck_at_full_container(Facts const& facts)
     }
     return Stuck{full->name,
                  "it cannot be checked, for lack of memory in its container, so no step is known to be safe",
-                 std::string(runner::NoRoom::k_remedy) +
+                 runner::NoRoom::remedy() +
                      "\nWithout --dry-run and --yes, rmqha asks whether to run RabbitMQ's tools there all the same."};
 }
 
@@ -86,10 +87,10 @@ std::optional<Stuck> stuck_at_removed_pods(Facts const& facts, std::vector<std::
         return std::nullopt;
     }
     return Stuck{removed.front(), "it was given up, and its StatefulSet has no pod for it",
-                 fmt::format("It must return with an empty volume, so what is on its old one is lost. New pods may "
-                             "form a cluster of their own at first, so "
-                             "clients are kept away from them:{}\nThen: rmqha failover recover --cluster",
-                             orchestrator::shown(return_empty(facts.orchestrator, removed)))};
+                 base::advice("It must return with an empty volume, so what is on its old one is lost. New pods may "
+                              "form a cluster of their own at first, so clients are kept away from them:{}\nThen: {}",
+                              orchestrator::shown(return_empty(facts.orchestrator, removed)),
+                              base::command("rmqha failover recover --cluster"))};
 }
 
 std::string unready_survivors(Facts const& facts)
@@ -109,17 +110,16 @@ std::string unready_survivors(Facts const& facts)
     return text;
 }
 
-std::string left_to_undo(Facts const& facts)
+base::Advice left_to_undo(Facts const& facts)
 {
     auto lines = facts.orchestrator.set ? send_clients_to_all(facts.orchestrator) : orchestrator::Lines{};
     if (lines.empty()) {
         return {};
     }
     std::ranges::copy(resume_operator(facts.orchestrator), std::back_inserter(lines));
-    return fmt::format("All nodes are running, but clients cannot reach all pods. To send them to all pods "
-                       "again:{}\nIf you have saved messages, put them "
-                       "back: rmqha queue load FILE\n",
-                       orchestrator::shown(lines));
+    return base::advice("All nodes are running, but clients cannot reach all pods. To send them to all pods "
+                        "again:{}\nIf you have saved messages, put them back: {}\n",
+                        orchestrator::shown(lines), base::command("rmqha queue load FILE"));
 }
 
 } // namespace rmqha::recover

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "recover/decision.hpp"
 
 // Where Kubernetes, and not rmqha, has to bring a node back. All of it is pure.
@@ -24,6 +25,6 @@ std::optional<Stuck> stuck_at_removed_pods(Facts const& facts, std::vector<std::
 std::string unready_survivors(Facts const& facts);
 
 /// What is left to undo in Kubernetes once all nodes are back; empty if nothing is.
-std::string left_to_undo(Facts const& facts);
+base::Advice left_to_undo(Facts const& facts);
 
 } // namespace rmqha::recover

@@ -83,8 +83,8 @@ public:
         }
         return Stuck{gone.front()->members.front().node, "gone since the last step, unannounced: " + labels_of(gone),
                      "Nothing more was done. If a client has deleted that, run the same command again. Otherwise, a "
-                     "node that is "
-                     "still to be restarted may have it: rmqha queue list --all-vhosts --node ADDRESS"};
+                     "node that is still to be restarted may have it: " +
+                         base::command("rmqha queue list --all-vhosts --node ADDRESS")};
     }
 
     Outcome outcome(procedure::Outcome steps)

@@ -1,5 +1,6 @@
 #include "recover/reload_decision.hpp"
 
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "recover/replica_decision.hpp"
 
@@ -13,7 +14,7 @@ Decision reload_step(Facts const& facts, Wanted const& wanted, Tried const& trie
 {
     auto const node = problem.node;
     if (!facts.missing({node}).empty() || (!wanted.node.empty() && wanted.node != node)) {
-        problem.remedy = "A restart of that node may help: rmqha failover recover --cluster";
+        problem.remedy = "A restart of that node may help: " + base::command("rmqha failover recover --cluster");
         return wait_or_stuck(facts, problem);
     }
     if (!facts.settled || tried.contains("reload", node)) { // a mirror may be about to take over
@@ -54,8 +55,7 @@ std::optional<Decision> step_for_leftovers(Facts const& facts, Wanted const& wan
     auto const& first = *queues.front();
     auto const& node = first.members.front().node;
     std::erase_if(queues, [&](auto const* one) { return !one->on(node) || one->is_dead() != first.is_dead(); });
-    auto const deletion =
-        fmt::format("rmqha queue delete --vhost {} -- {}", base::shell_word(first.vhost), base::shell_word(first.name));
+    auto const deletion = base::command("rmqha queue delete --vhost {} {name}", first.vhost, first.name);
     if (!contains(facts.serving().front()->members, node)) {
         return Stuck{node, "it has left the cluster, but is still the home of " + labels_of(queues),
                      "Delete such a queue, and declare it again: " + deletion};

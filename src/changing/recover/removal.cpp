@@ -58,7 +58,8 @@ std::string run_step(Step const& step, procedure::World const& world, base::Stop
                                       queues.empty() || !census.has_bindings
                                           ? "its queues or their bindings cannot be listed"
                                           : fmt::format("a client has just declared or bound {}", labels_of(queues))),
-                          "Run the same command again, or bring the node back: rmqha failover recover " + removal.node);
+                          "Run the same command again, or bring the node back: " +
+                              base::command("rmqha failover recover {}", removal.node));
     }
     return procedure::run_commands({rest, step.commands.end()}, world, stop);
 }

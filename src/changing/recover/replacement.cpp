@@ -1,5 +1,6 @@
 #include "recover/replacement.hpp"
 
+#include "base/advice.hpp"
 #include "recover/backup.hpp"
 #include "recover/host_faults.hpp"
 #include "recover/losses.hpp"
@@ -35,8 +36,9 @@ std::optional<Decision> waits_for_member(Facts const& facts, Node const& peer, N
                                               "lost.\nIf it is lost for good, stop",
                                               member, peer.name);
         Stuck const stuck{node.name, fmt::format("{}, and {} is down", why, member),
-                          fmt::format("{0}{1} {3}, and go on without both: rmqha failover recover --lost {2} {3}",
-                                      advice_to_save(facts, node), before, member, node.name)};
+                          base::advice("{}{} {}, and go on without both: {}", advice_to_save(facts, node), before,
+                                       node.name,
+                                       base::command("rmqha failover recover --lost {} {}", member, node.name))};
         bool const is_on_its_way =
             facts.missing({member}).empty() && facts.node(member).process == runner::ProcessState::running;
         return is_on_its_way ? wait_or_stuck(facts, stuck) : stuck;
@@ -55,9 +57,9 @@ std::optional<Decision> waits_for_majority(Node const& peer, Node const& node, s
     return Stuck{
         node.name,
         fmt::format("{}, and without {} the cluster has no majority that it could join", why, fmt::join(down, " and ")),
-        fmt::format("Recover the members first: rmqha failover recover --cluster\nIf they are lost for good: "
-                    "rmqha failover recover --lost {} {}",
-                    fmt::join(down, " "), node.name)};
+        base::advice("Recover the members first: {}\nIf they are lost for good: {}",
+                     base::command("rmqha failover recover --cluster"),
+                     base::command("rmqha failover recover --lost {} {}", down, node.name))};
 }
 
 /// Why no running cluster can take the node as a new member.
@@ -80,9 +82,10 @@ std::optional<Decision> stuck_at_peers(Facts const& facts, Node const& node, std
                 return other.name != node.name && !other.serves && !classify(facts, other).is_empty();
             })) {
             return Stuck{node.name, fmt::format("{}; {} runs as a separate cluster", why, peers.front()->name),
-                         fmt::format("If {0} was reset, stop it, and recover the others first: rmqha failover recover "
-                                     "--cluster\nIf {1} should start empty and join {0}, move {2} away, and try again.",
-                                     peers.front()->name, node.name, node.places.data)};
+                         base::advice("If {} was reset, stop it, and recover the others first: {}\nIf {} should start "
+                                      "empty and join {}, move {} away, and try again.",
+                                      peers.front()->name, base::command("rmqha failover recover --cluster"), node.name,
+                                      peers.front()->name, node.places.data)};
         }
         break;
     case Membership::counted:
@@ -97,11 +100,11 @@ Stuck replace_pod_by_hand(Node const& node, std::string const& why)
 {
     auto const lines = node.container ? node.container->discard_data : Words{};
     return {node.name, why,
-            fmt::format("Kubernetes cannot keep a pod stopped, so its data cannot be moved aside. Delete its "
-                        "PersistentVolumeClaim and its pod, then run rmqha failover recover --cluster. Queues whose "
-                        "only replica is "
-                        "there are lost: take a snapshot of the volume first if you need them.{}{}",
-                        lines.empty() ? "" : "\n  ", fmt::join(lines, "\n  "))};
+            base::advice("Kubernetes cannot keep a pod stopped, so its data cannot be moved aside. Delete its "
+                         "PersistentVolumeClaim and its pod, then run {}. Queues whose only replica is there are lost: "
+                         "take a snapshot of the volume first if you need them.{}{}",
+                         base::command("rmqha failover recover --cluster"), lines.empty() ? "" : "\n  ",
+                         fmt::join(lines, "\n  "))};
 }
 
 /// The removal that comes before a pod gets an empty volume.

@@ -1,5 +1,6 @@
 #include "recover/replica_decision.hpp"
 
+#include "base/advice.hpp"
 #include "base/broker_tool.hpp"
 #include "base/pattern.hpp"
 #include "base/shell.hpp"
@@ -166,20 +167,20 @@ std::optional<Step> forced_renew_step(Census const& census, std::string const& n
     return step;
 }
 
-std::string leaderless_remedy(Groups const& groups)
+base::Advice leaderless_remedy(Groups const& groups)
 {
     auto const lone = std::ranges::find_if(
         groups, [](auto const* group) { return group->kind == GroupKind::quorum && group->members.size() == 1; });
     if (lone == groups.end()) {
-        return "Check the replicas: rmqha queue status NAME";
+        return "Check the replicas: " + base::command("rmqha queue status NAME");
     }
-    return fmt::format("If {} has lost its data, {} cannot work again: it has no other replica. Delete it, then "
-                       "declare it again: rmqha queue delete --vhost {} -- {}",
-                       (*lone)->members.front().node, label_of(**lone), base::shell_word((*lone)->vhost),
-                       base::shell_word((*lone)->name));
+    return base::advice(
+        "If {} has lost its data, {} cannot work again: it has no other replica. Delete it, then declare it again: {}",
+        (*lone)->members.front().node, label_of(**lone),
+        base::command("rmqha queue delete --vhost {} {name}", (*lone)->vhost, (*lone)->name));
 }
 
-std::string remedy_for_members(Census const& census, std::string const& node)
+base::Advice remedy_for_members(Census const& census, std::string const& node)
 {
     auto const down = groups_where(census, [&](ReplicaGroup const& group) {
         auto const* const member = group.on(node);
@@ -187,14 +188,13 @@ std::string remedy_for_members(Census const& census, std::string const& node)
                member->state == ReplicaState::stopped;
     });
     if (down.empty()) {
-        return "See why: rmqha failover diagnose";
+        return "See why: " + base::command("rmqha failover diagnose");
     }
     if (std::ranges::any_of(down, [](auto const* group) { return group->members.size() == 1; })) {
         return leaderless_remedy(down);
     }
-    return fmt::format("The other replicas have no majority. To go on from them, stop {0}, and give up its data: rmqha "
-                       "failover recover --lost {0}",
-                       node);
+    return base::advice("The other replicas have no majority. To go on from them, stop {}, and give up its data: {}",
+                        node, base::command("rmqha failover recover --lost {}", node));
 }
 
 /// What keeps a group from working with all the members that it has.
@@ -210,8 +210,9 @@ std::optional<Decision> wait_for_groups(Facts const& facts, std::vector<std::str
     for (auto const& node : nodes) {
         auto const idle = with_state(node, [](ReplicaState state) { return state < ReplicaState::syncing; });
         if (!idle.empty()) {
-            return wait_or_stuck(facts, {node, "its replica does not take part in " + labels_of(idle),
-                                         "Check its log, and the replicas: rmqha queue status NAME"});
+            return wait_or_stuck(facts,
+                                 {node, "its replica does not take part in " + labels_of(idle),
+                                  "Check its log, and the replicas: " + base::command("rmqha queue status NAME")});
         }
     }
     auto const leaderless = groups_where(census, [](ReplicaGroup const& group) { return !group.has_leader(); });

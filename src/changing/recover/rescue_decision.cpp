@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "orchestrator/remedies.hpp"
 #include "recover/declarations.hpp"
 #include "recover/given_up.hpp"
@@ -32,9 +33,9 @@ std::optional<Stuck> stuck_at_living(Facts const& facts, Facts const& survivors,
         Stuck stuck{name,
                     managed && node->is_backing_off() ? node->supervision->supervisor + " is about to start it again"
                                                       : "it is running, so it is not lost",
-                    fmt::format("To bring it back into the cluster: rmqha failover recover --cluster\n{}To give it up "
-                                "all the same, stop it first",
-                                known && !survivors.is_seen_running(name) ? advice_to_save(facts, *node) : "")};
+                    base::advice("To bring it back into the cluster: {}\n{}To give it up all the same, stop it first",
+                                 base::command("rmqha failover recover --cluster"),
+                                 known && !survivors.is_seen_running(name) ? advice_to_save(facts, *node) : "")};
         if (managed && node->places.platform != runner::Platform::kubernetes) {
             stuck.remedy += ":";
             for (auto const& one : facts.nodes) {
@@ -78,7 +79,7 @@ std::optional<Stuck> stuck_at_roster(Facts const& facts, Facts const& survivors,
         if (!members.empty() && !contains(members, name) && !contains(given_up_nodes(facts), name) &&
             !facts.missing({name}).empty()) {
             return Stuck{name, "neither a member of the cluster nor among the nodes given",
-                         "Check the name: rmqha cluster status"};
+                         "Check the name: " + base::command("rmqha cluster status")};
         }
     }
     std::erase_if(members, [&](std::string const& name) { return contains(options.lost, name); });
@@ -130,8 +131,8 @@ std::optional<Stuck> stuck_at_emptied(Facts const& facts, Facts const& survivors
             return Stuck{
                 side.front()->name,
                 fmt::format("it runs in a new cluster, so it is not a survivor. {} has older data", older->name),
-                fmt::format("Do not reset {}. For the next steps: rmqha failover recover --cluster --lost {}",
-                            older->name, fmt::join(options.lost, " "))};
+                base::advice("Do not reset {}. For the next steps: {}", older->name,
+                             base::command("rmqha failover recover --cluster --lost {}", options.lost))};
         }
     }
     for (auto const& node : survivors.nodes) {
@@ -244,10 +245,10 @@ std::optional<Stuck> stuck_at_release(Facts const& survivors, RescuePlan const& 
     if (!needs_force || survivors.census->can_force) {
         return std::nullopt;
     }
-    return Stuck{
-        survivors.nodes.front().name, "this RabbitMQ cannot continue a queue without a majority of its members",
-        "Bring back one of the lost nodes. Otherwise remove them, and declare those queues again: rmqha cluster "
-        "forget NODE --force"};
+    return Stuck{survivors.nodes.front().name,
+                 "this RabbitMQ cannot continue a queue without a majority of its members",
+                 "Bring back one of the lost nodes. Otherwise remove them, and declare those queues again: " +
+                     base::command("rmqha cluster forget NODE --force")};
 }
 
 /// The steps call RabbitMQ's internal functions, and must not fail half-way for lack of one.
@@ -263,7 +264,8 @@ std::optional<Stuck> stuck_at_functions(Facts const& survivors, std::vector<Step
                                  fmt::format("this RabbitMQ lacks the function {}, which the step \"{}\" needs",
                                              function, step.code),
                                  "Bring back one of the lost nodes. Otherwise remove them, and declare their queues "
-                                 "and streams again: rmqha cluster forget NODE --force"};
+                                 "and streams again: " +
+                                     base::command("rmqha cluster forget NODE --force")};
                 }
             }
         }

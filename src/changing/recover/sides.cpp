@@ -1,5 +1,6 @@
 #include "recover/sides.hpp"
 
+#include "base/advice.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/replacement.hpp"
 #include "recover/sides_advice.hpp"
@@ -207,7 +208,8 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
             return std::nullopt;
         }
         return Stuck{sides.front().front()->name, "the nodes are separate clusters, and each has queues",
-                     "rmqha cannot tell which one to keep. Compare them: rmqha queue list --all-vhosts --node ADDRESS"};
+                     "rmqha cannot tell which one to keep. Compare them: " +
+                         base::command("rmqha queue list --all-vhosts --node ADDRESS")};
     }
     auto const& speaker = *keeper->front();
     bool const is_chosen = !wanted.node.empty() && !contains(names_in(*keeper), wanted.node);
@@ -227,9 +229,9 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
     auto const& node = is_chosen ? facts.node(wanted.node) : *other.back();
     if (!is_chosen && !tried.emptied.contains(node.name)) {
         if (auto const text = before_joining(facts, wanted, other, *keeper); !text.empty()) {
-            return Stuck{
-                node.name, fmt::format("runs in a separate cluster from {}", speaker.name),
-                fmt::format("{}When nothing there is needed any more: rmqha failover recover {}", text, node.name)};
+            return Stuck{node.name, fmt::format("runs in a separate cluster from {}", speaker.name),
+                         base::advice("{}When nothing there is needed any more: {}", text,
+                                      base::command("rmqha failover recover {}", node.name))};
         }
     }
     if (!wanted.node.empty() && !is_chosen) {
@@ -237,7 +239,7 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
             return std::nullopt;
         }
         return Stuck{node.name, fmt::format("runs in a separate cluster from {}, which has the data", wanted.node),
-                     "Recover that node: rmqha failover recover " + node.name};
+                     "Recover that node: " + base::command("rmqha failover recover {}", node.name)};
     }
     bool const is_usual = other.size() == 1 && keeper->size() > 1;
     bool const is_known = has_queues(*keeper) || has_given_up(*keeper);
@@ -274,13 +276,13 @@ std::optional<Stuck> stuck_at_emptied_majority(Facts const& facts, Wanted const&
                                             : "has lost its data, and the cluster has no majority that it could join",
                                before, wanted.lost);
     }
-    return Stuck{
-        first.name,
-        fmt::format("it has no data in {}, and the cluster has no majority that an empty node could join",
-                    first.places.data),
-        fmt::format("If the data is elsewhere, start the nodes yourself. If it is gone, go on without it: rmqha "
-                    "failover recover --lost {}\nThen bring the nodes back empty: rmqha failover recover --cluster",
-                    fmt::join(emptied, " "))};
+    return Stuck{first.name,
+                 fmt::format("it has no data in {}, and the cluster has no majority that an empty node could join",
+                             first.places.data),
+                 base::advice("If the data is elsewhere, start the nodes yourself. If it is gone, go on without it: "
+                              "{}\nThen bring the nodes back empty: {}",
+                              base::command("rmqha failover recover --lost {}", emptied),
+                              base::command("rmqha failover recover --cluster"))};
 }
 
 std::optional<Stuck> stuck_at_lost_replicas(Facts const& facts)

@@ -30,18 +30,18 @@ Queues queues_at_stake(Side const& side, Side const& other)
     return queues;
 }
 
-std::string options_for(Side const& side, Wanted const& wanted)
+std::vector<std::string> options_for(Side const& side, Wanted const& wanted)
 {
     auto const options = wanted.node_options.find(side.front()->name);
-    return options == wanted.node_options.end() ? "--node ADDRESS" : options->second;
+    return options == wanted.node_options.end() ? std::vector<std::string>{"--node", "ADDRESS"} : options->second;
 }
 
-std::string checking(Wanted const& wanted, Side const& side)
+base::Advice checking(Wanted const& wanted, Side const& side)
 {
-    return fmt::format(
-        "The queues of {} could not be listed, and may hold messages that exist nowhere else. Check "
-        "them first, and save what is there with rmqha queue dump:\n  rmqha queue list --all-vhosts {}\n",
-        fmt::join(names_in(side), ", "), options_for(side, wanted));
+    return base::advice("The queues of {} could not be listed, and may hold messages that exist nowhere else. Check "
+                        "them first, and save what is there with {}:\n  {}\n",
+                        fmt::join(names_in(side), ", "), base::command("rmqha queue dump"),
+                        base::command("rmqha queue list --all-vhosts {}", options_for(side, wanted)));
 }
 
 /// Closes the connections of each node that serves. Empty outside Kubernetes.
@@ -63,59 +63,61 @@ orchestrator::Lines moving_clients(Facts const& facts, Side const& from, Node co
 }
 
 /// `options`: those that make a command ask their node.
-std::string dump_lines(Facts const& facts, Queues const& queues, std::string const& options)
+base::Advice dump_lines(Facts const& facts, Queues const& queues, std::vector<std::string> const& options)
 {
     constexpr std::size_t k_most_saved = 20;
-    std::string text;
+    base::Advice text;
     for (std::size_t i = 0; i < std::min(queues.size(), k_most_saved); ++i) {
-        text += fmt::format("\n  rmqha queue dump {} --vhost {} --output saved-{}-{}.dump -- {}", options,
-                            base::shell_word(queues[i].vhost), facts.stamp, i + 1, base::shell_word(queues[i].name));
+        text += "\n  " + base::command("rmqha queue dump {} --vhost {} --output saved-{}-{}.dump {name}", options,
+                                       queues[i].vhost, facts.stamp, i + 1, queues[i].name);
     }
     return text + (queues.size() > k_most_saved ? "\n  and so on" : "");
 }
 
 /// How to save what clients have left on that side. `lines`: those that keep them away from it.
-std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper,
-                   orchestrator::Lines const& lines)
+base::Advice saving(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper,
+                    orchestrator::Lines const& lines)
 {
     auto const queues = queues_at_stake(side, keeper);
     if (queues.empty()) {
         return {};
     }
-    return fmt::format("Clients have used the new cluster of {}: {} there may hold messages that exist nowhere else. "
-                       "Keep clients out of that cluster, and save the messages:{}{}\nThat cluster may lack your "
-                       "user. If the login is refused, create it there with rabbitmqctl add_user, set_user_tags and "
-                       "set_permissions.\nGo on only when all messages are saved. After the recovery, declare any "
-                       "missing queues, and put the messages back: rmqha queue load FILE\n",
-                       fmt::join(names_in(side), ", "), base::counted(queues.size(), "queue"),
-                       orchestrator::shown(lines), dump_lines(facts, queues, options_for(side, wanted)));
+    return base::advice(
+        "Clients have used the new cluster of {}: {} there may hold messages that exist nowhere else. Keep clients out "
+        "of that cluster, and save the messages:{}{}\nThat cluster may lack your user. If the login is refused, create "
+        "it there with {}, set_user_tags and set_permissions.\nGo on only when all messages are saved. After the "
+        "recovery, declare any missing queues, and put the messages back: {}\n",
+        fmt::join(names_in(side), ", "), base::counted(queues.size(), "queue"), orchestrator::shown(lines),
+        dump_lines(facts, queues, options_for(side, wanted)), base::command("rabbitmqctl add_user"),
+        base::command("rmqha queue load FILE"));
 }
 
 } // namespace
 
-std::string advice_to_save(Facts const& facts, Node const& node)
+base::Advice advice_to_save(Facts const& facts, Node const& node)
 {
     if (!node.serves || (node.queues && node.queues->empty())) {
         return {};
     }
-    return fmt::format("{} may hold messages that exist nowhere else. Before you stop it, keep clients away from it, "
-                       "and save each queue from its address:{}\n",
-                       node.name,
-                       dump_lines(facts, node.queues ? *node.queues : Queues{{.vhost = "VHOST", .name = "QUEUE"}},
-                                  options_for({&node}, {})));
+    return base::advice("{} may hold messages that exist nowhere else. Before you stop it, keep clients away from it, "
+                        "and save each queue from its address:{}\n",
+                        node.name,
+                        dump_lines(facts, node.queues ? *node.queues : Queues{{.vhost = "VHOST", .name = "QUEUE"}},
+                                   options_for({&node}, {})));
 }
 
-std::string before_joining(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper)
+base::Advice before_joining(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper)
 {
     return saving(facts, wanted, side, keeper, moving_clients(facts, side, *keeper.front()));
 }
 
-std::string before_giving_up(Facts const& facts, Wanted const& wanted, std::vector<Side> const& sides,
-                             Side const& keeper)
+base::Advice before_giving_up(Facts const& facts, Wanted const& wanted, std::vector<Side> const& sides,
+                              Side const& keeper)
 {
-    auto text = fmt::format("Keep clients away from all nodes, including {}: what they publish there can end up in the "
-                            "new cluster. If any are still connected, stop them and run this command again.\n",
-                            fmt::join(names_in(keeper), ", "));
+    base::Advice text =
+        fmt::format("Keep clients away from all nodes, including {}: what they publish there can end up in the "
+                    "new cluster. If any are still connected, stop them and run this command again.\n",
+                    fmt::join(names_in(keeper), ", "));
     for (auto const& side : sides) {
         if (side != keeper) {
             text += side.front()->queues ? saving(facts, wanted, side, keeper, closing_all_connections(facts))
@@ -126,7 +128,7 @@ std::string before_giving_up(Facts const& facts, Wanted const& wanted, std::vect
 }
 
 Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptied, std::string const& reason,
-                      std::string const& before, std::vector<std::string> const& lost)
+                      base::Advice const& before, std::vector<std::string> const& lost)
 {
     auto gone = emptied;
     std::ranges::copy_if(lost, std::back_inserter(gone), [&](auto const& name) { return !contains(emptied, name); });
@@ -146,31 +148,30 @@ Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptie
         !lines.empty()) {
         std::ranges::copy(closing_all_connections(facts), std::back_inserter(lines));
         stuck.remedy =
-            fmt::format("Do not reset {}. First keep clients away from all pods. Whichever pod they connect to, their "
-                        "messages can end up on the empty ones:{}\nThen, for the next steps: rmqha "
-                        "failover recover --cluster",
-                        fmt::join(survivors, " or "), orchestrator::shown(lines));
+            base::advice("Do not reset {}. First keep clients away from all pods. Whichever pod they connect to, their "
+                         "messages can end up on the empty ones:{}\nThen, for the next steps: {}",
+                         fmt::join(survivors, " or "), orchestrator::shown(lines),
+                         base::command("rmqha failover recover --cluster"));
         return stuck;
     }
-    auto const rescue = fmt::format("rmqha failover recover --lost {}", fmt::join(gone, " "));
+    auto const rescue = base::command("rmqha failover recover --lost {}", gone);
     if (auto lines = facts.orchestrator.set ? keep_only(facts.orchestrator, survivors) : orchestrator::Lines{};
         !lines.empty()) {
-        lines.push_back(rescue);
         stuck.remedy +=
             facts.orchestrator.set->deletes_claims && std::ssize(survivors) < facts.orchestrator.set->replicas
                 ? "Scaling down would delete claims, so this sets whenScaled to Retain; set it back when all is over. "
                 : "";
-        stuck.remedy += "Remove the other pods, and go on without them:" + orchestrator::shown(lines);
+        stuck.remedy += "Remove the other pods, and go on without them:" + orchestrator::shown(lines) + "\n  " + rescue;
     } else {
-        stuck.remedy += fmt::format("Stop {}, and go on without {}: {}", fmt::join(gone, " and "),
-                                    gone.size() > 1 ? "them" : "it", rescue);
+        stuck.remedy += base::advice("Stop {}, and go on without {}: {}", fmt::join(gone, " and "),
+                                     gone.size() > 1 ? "them" : "it", rescue);
     }
-    stuck.remedy += "\nThen bring them back empty: rmqha failover recover --cluster";
+    stuck.remedy += "\nThen bring them back empty: " + base::command("rmqha failover recover --cluster");
     return stuck;
 }
 
 Stuck without_absent(Facts const& facts, std::vector<std::string> const& emptied,
-                     std::vector<std::string> const& absent, std::string const& before)
+                     std::vector<std::string> const& absent, base::Advice const& before)
 {
     std::string first;
     for (auto const& name : absent) {
@@ -184,12 +185,12 @@ Stuck without_absent(Facts const& facts, std::vector<std::string> const& emptied
     auto const names = fmt::format("{}", fmt::join(absent, " and "));
     return {emptied.front(),
             fmt::format("has lost its data, and without {} the cluster has no majority that it could join", names),
-            fmt::format("{0}Bring back {1} first, and try again. Otherwise, messages that have no other replica are "
-                        "lost.\nIf that is not possible:\n{2}{3}Give up these nodes: rmqha failover recover --lost {4} "
-                        "{5}\nThen bring them back empty: rmqha failover recover --cluster",
-                        first, names, before,
-                        running.empty() ? "" : fmt::format("Stop {}.\n", fmt::join(running, " and ")),
-                        fmt::join(emptied, " "), fmt::join(absent, " "))};
+            base::advice("{}Bring back {} first, and try again. Otherwise, messages that have no other replica are "
+                         "lost.\nIf that is not possible:\n{}{}Give up these nodes: {}\nThen bring them back empty: {}",
+                         first, names, before,
+                         running.empty() ? "" : fmt::format("Stop {}.\n", fmt::join(running, " and ")),
+                         base::command("rmqha failover recover --lost {} {}", emptied, absent),
+                         base::command("rmqha failover recover --cluster"))};
 }
 
 } // namespace rmqha::recover

@@ -1,5 +1,7 @@
 #include "recover/stall.hpp"
 
+#include "base/advice.hpp"
+
 #include <fmt/format.h>
 
 namespace rmqha::recover {
@@ -132,7 +134,7 @@ std::optional<Decision> step_for_stall(Facts const& facts, Stall const& stall)
                 return step_for_hung(facts, node, wanted, stall.tried);
             }
             return Stuck{node.name, "its process is running, but does not answer",
-                         "Recover it, too: rmqha failover recover --cluster"};
+                         "Recover it, too: " + base::command("rmqha failover recover --cluster")};
         }
     }
     return after_timeouts(facts, stall);

@@ -1,5 +1,6 @@
 #include "safety/gate.hpp"
 
+#include "base/advice.hpp"
 #include "base/poll.hpp"
 #include "base/units.hpp"
 #include "output/console.hpp"
@@ -40,7 +41,7 @@ Harms Gate::announce(Harms const& harms)
                              harm.code == k_messages_unroutable;
         return matters && m_announced.emplace(harm.object, harm.code, harm.loss.has_value()).second;
     });
-    auto const warn = [&](auto const& is_one, std::size_t most, char const* rest) {
+    auto const warn = [&](auto const& is_one, std::size_t most, base::Advice const& rest) {
         std::size_t count = 0;
         for (auto const& harm : news | std::views::filter(is_one)) {
             if (++count <= most) {
@@ -48,13 +49,13 @@ Harms Gate::announce(Harms const& harms)
             }
         }
         if (count > most) {
-            m_session.console.warn(fmt::format("{} {}", base::counted(count - most, "more queue"), rest));
+            m_session.console.warn(base::advice("{} {}", base::counted(count - most, "more queue"), rest));
         }
     };
     constexpr std::size_t k_most_losses = 50;
     constexpr std::size_t k_most_risks = 5;
     warn([](Objection const& harm) { return harm.loss.has_value(); }, k_most_losses,
-         "may lose messages; rmqha failover can-stop NODE --format json lists them");
+         base::advice("may lose messages; {} lists them", base::command("rmqha failover can-stop NODE --format json")));
     warn([](Objection const& harm) { return !harm.loss && !is_deletion(harm); }, k_most_risks,
          "will be affected without a known loss of messages");
     auto empty = news | std::views::filter([](Objection const& harm) { return !harm.loss && is_deletion(harm); });
@@ -117,7 +118,7 @@ std::vector<topology::Obstacle> obstacles_of(Harms const& losses)
     for (auto const& [key, same] : by_key) {
         auto const& remedy = same.front().remedy;
         obstacles.push_back({key, "this can lose " + losses_text(same),
-                             remedy.empty() ? "" : fmt::format("To avoid the loss: {}.", remedy)});
+                             remedy.empty() ? "" : base::advice("To avoid the loss: {}.", remedy)});
     }
     return obstacles;
 }

@@ -29,7 +29,7 @@ void add_unchecked_queues(StopFacts const& facts, Harms& out)
 
 } // namespace
 
-Objection unchecked_queues(std::string const& reason, std::string const& remedy)
+Objection unchecked_queues(std::string const& reason, base::Advice const& remedy)
 {
     return {.code = k_not_known,
             .severity = health::Severity::unknown,

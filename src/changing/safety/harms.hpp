@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "safety/stop_answer.hpp"
 
 #include <string>
@@ -20,7 +21,7 @@ Harms losses_among(Harms harms);
 /// Whether the queue only becomes unavailable by it. Pure.
 bool is_outage(Objection const& harm);
 /// The harm that stands for queues which could not be checked. Pure.
-Objection unchecked_queues(std::string const& reason, std::string const& remedy = {});
+Objection unchecked_queues(std::string const& reason, base::Advice const& remedy = {});
 /// Whether it is that one. It comes first among the harms of a step. Pure.
 bool is_unchecked(Objection const& harm);
 

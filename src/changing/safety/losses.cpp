@@ -1,5 +1,6 @@
 #include "safety/losses.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "management/own_queues.hpp"
 #include "queues/members.hpp"
@@ -104,7 +105,7 @@ public:
 private:
     bool is_split() const { return m_question.disturbance == Disturbance::partition; }
 
-    void add(std::string const& code, std::string reason, std::string remedy, std::optional<Loss> loss)
+    void add(std::string const& code, std::string reason, base::Advice remedy, std::optional<Loss> loss)
     {
         bool const counts = loss.has_value() || (code != k_queue_exclusive && code != k_consumer_auto_ack &&
                                                  restarts_node(m_question, m_queue.leader));
@@ -134,7 +135,7 @@ private:
         return Loss{.cause = cause, .messages = m_use.messages, .certain = chance == Chance::yes};
     }
 
-    void add_deletion(std::string const& code, std::optional<Loss> const& loss, Chance chance, std::string remedy)
+    void add_deletion(std::string const& code, std::optional<Loss> const& loss, Chance chance, base::Advice remedy)
     {
         if (chance == Chance::no || (chance == Chance::maybe && !loss)) {
             return;
@@ -359,10 +360,9 @@ private:
             "give it a dead-letter exchange, or a higher delivery-limit", is_loss ? std::optional(loss) : std::nullopt);
     }
 
-    std::string sync_command() const
+    base::Advice sync_command() const
     {
-        return fmt::format("rmqha queue sync --vhost {} {}", health::shell_word(m_queue.vhost),
-                           health::shell_word(m_queue.name));
+        return base::command("rmqha queue sync --vhost {} {name}", m_queue.vhost, m_queue.name);
     }
 
     health::Queue const& m_queue;

@@ -30,11 +30,11 @@ RebalanceVerdict may_rebalance(health::Snapshot const& snapshot, RebalanceIntent
                                        "would lose messages",
                                        base::format_count(losses.size()), losses.size() == 1 ? "has" : "have",
                                        losses.front().object),
-                .remedy = "Synchronise them first, in each vhost: rmqha queue sync --all"};
+                .remedy = "Synchronise them first, in each vhost: " + base::command("rmqha queue sync --all")};
     }
     if (!intent.synchronises && !harms.empty()) {
-        return {.refusal = fmt::format("{}: {}; rmqha queue rebalance synchronises them again", harms.front().object,
-                                       harms.front().reason)};
+        return {.refusal = fmt::format("{}: {}", harms.front().object, harms.front().reason),
+                .remedy = "This synchronises them again: " + base::command("rmqha queue rebalance")};
     }
     return {};
 }
@@ -74,7 +74,8 @@ void move_leaders(session::Session& session, queues::Rebalancer& rebalancer, bas
     } catch (...) {
         if (!may_rebalance(snapshot, {.synchronises = false})) {
             session.console.warn("mirrored queues that have moved may lack a synchronised mirror; once the leaders "
-                                 "have stopped moving, run in each vhost: rmqha queue sync --all");
+                                 "have stopped moving, run in each vhost: " +
+                                 base::command("rmqha queue sync --all"));
         }
         throw;
     }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "health/snapshot.hpp"
 
@@ -19,7 +20,7 @@ namespace rmqha::safety {
 /// Why the broker must not rebalance the leaders of all queues; empty when it may.
 struct RebalanceVerdict {
     std::string refusal{};
-    std::string remedy{};
+    base::Advice remedy{};
 
     explicit operator bool() const noexcept { return refusal.empty(); }
 };

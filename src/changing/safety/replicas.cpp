@@ -1,5 +1,6 @@
 #include "safety/replicas.hpp"
 
+#include "base/advice.hpp"
 #include "base/poll.hpp"
 #include "base/units.hpp"
 #include "health/findings.hpp"
@@ -131,8 +132,9 @@ void restore_replicas(session::Session& session, Replicas const& before, Restore
     session.console.clear_progress();
     if (!restored) {
         throw base::Error(base::ExitCode::unavailable, problem + refusal,
-                          "Check them with `rmqha queue list --all-vhosts --at-risk`. To synchronise mirrors, in each "
-                          "vhost: rmqha queue sync --all");
+                          base::advice("Check them with `{}`. To synchronise mirrors, in each vhost: {}",
+                                       base::command("rmqha queue list --all-vhosts --at-risk"),
+                                       base::command("rmqha queue sync --all")));
     }
 }
 

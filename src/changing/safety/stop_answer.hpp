@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "health/findings.hpp"
 #include "safety/disturbance.hpp"
 #include "safety/stop_facts.hpp"
@@ -22,7 +23,7 @@ struct Objection {
     health::Severity severity = health::Severity::ok;
     std::string object; ///< node, `queue "q" in vhost "v"`, or "cluster"
     std::string reason;
-    std::string remedy;
+    base::Advice remedy;
     std::string vhost{};                 ///< of a queue's
     std::string queue{};                 ///< its name; empty when it is about none
     std::optional<std::size_t> left{};   ///< copies or nodes that would be left

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "health/detection.hpp"
 #include "health/permissions.hpp"
 #include "safety/stop_answer.hpp"
@@ -39,7 +40,8 @@ void add_minority(StopFacts const& facts, std::string const& how_many, std::vect
                        .reason = handling ? how_many + ": with pause_if_all_down it depends on which it lists"
                                           : how_many + ": the remaining nodes pause if cluster_partition_handling is "
                                                        "pause_minority; the management API does not show this setting",
-                       .remedy = "rabbitmqctl environment --formatter json | rmqha failover can-stop --environment -"});
+                       .remedy = base::advice("{} | {}", base::command("rabbitmqctl environment --formatter json"),
+                                              base::command("rmqha failover can-stop --environment -"))});
     }
 }
 
@@ -61,7 +63,7 @@ void add_alarms(Node const& node, bool stops, std::vector<Objection>& out)
          .object = node.label(),
          .reason = fmt::format("{} alarm: publishers in the whole cluster are blocked{}", fmt::join(alarms, " and "),
                                stops ? ", until this node stops" : "; this node cannot take over any load"),
-         .remedy = "to see memory and disk space there: rmqha monitor status"});
+         .remedy = "to see memory and disk space there: " + base::command("rmqha monitor status")});
 }
 
 /// Nodes may all run while the coordinator of streams lacks a member: one killed soon after the first stream was
@@ -75,17 +77,17 @@ void add_stream_coordinator(StopFacts const& facts, StopQuestion const& question
     for (std::string const& node : question.nodes) {
         bool const is_needed = facts.needed_by_streams.contains(node) || static_cast<std::size_t>(left) < majority;
         if (is_needed && !missing.contains(node) && has_streams(facts.snapshot)) {
-            out.push_back(
-                {.code = "STOP-STREAM-COORDINATOR",
-                 .severity = Severity::critical,
-                 .object = k_cluster,
-                 .reason = fmt::format("without {} the stream coordinator would lose its majority: streams "
-                                       "could not elect leaders",
-                                       node),
-                 .remedy = missing.empty()
-                               ? "first restore its missing member: rmqha failover recover --cluster"
-                               : fmt::format("first restore its member on {}: rmqha failover recover --cluster",
-                                             fmt::join(missing, ", "))});
+            out.push_back({.code = "STOP-STREAM-COORDINATOR",
+                           .severity = Severity::critical,
+                           .object = k_cluster,
+                           .reason = fmt::format("without {} the stream coordinator would lose its majority: streams "
+                                                 "could not elect leaders",
+                                                 node),
+                           .remedy = missing.empty()
+                                         ? "first restore its missing member: " +
+                                               base::command("rmqha failover recover --cluster")
+                                         : base::advice("first restore its member on {}: {}", fmt::join(missing, ", "),
+                                                        base::command("rmqha failover recover --cluster"))});
             return;
         }
     }
@@ -219,7 +221,7 @@ void add_present_objections(StopFacts const& facts, StopQuestion const& question
                            .severity = Severity::critical,
                            .object = node.label(),
                            .reason = fmt::format("partitioned from {}", fmt::join(*node.partitions, ", ")),
-                           .remedy = "end the partition first: rmqha monitor views"});
+                           .remedy = "end the partition first: " + base::command("rmqha monitor views")});
         }
         auto const warn = [&](char const* code, std::string const& reason) {
             if (!stops) {
@@ -273,7 +275,7 @@ void add_present_objections(StopFacts const& facts, StopQuestion const& question
 
 void add_unknown_objections(StopFacts const& facts, std::vector<Objection>& out)
 {
-    auto const add = [&](std::string const& object, std::string const& reason, std::string const& remedy) {
+    auto const add = [&](std::string const& object, std::string const& reason, base::Advice const& remedy) {
         out.push_back({.code = "STOP-NOT-KNOWN",
                        .severity = Severity::unknown,
                        .object = object,

@@ -1,6 +1,6 @@
-#include "queues/members.hpp"
-
+#include "base/advice.hpp"
 #include "base/units.hpp"
+#include "queues/members.hpp"
 #include "safety/losses.hpp"
 #include "safety/stop_answer.hpp"
 
@@ -62,10 +62,10 @@ public:
     void judge(QueueLosses const& losses, std::vector<Objection>& out) const
     {
         if (has_members(m_queue) && m_queue.members.empty()) {
-            out.push_back(make("STOP-NOT-KNOWN", Severity::unknown, "the nodes of its members are not known",
-                               fmt::format("ask again, with more time (--deadline), or the broker: rabbitmq-streams "
-                                           "stream_status --vhost {} {}",
-                                           health::shell_word(m_queue.vhost), health::shell_word(m_queue.name))));
+            out.push_back(make(
+                "STOP-NOT-KNOWN", Severity::unknown, "the nodes of its members are not known",
+                "ask again, with more time (--deadline), or the broker: " +
+                    base::command("rabbitmq-streams stream_status --vhost {} {name}", m_queue.vhost, m_queue.name)));
         } else if (!has_members(m_queue) && m_queue.leader.empty()) {
             out.push_back(make("STOP-NOT-KNOWN", Severity::unknown, "its node is not known", {}));
         } else if (m_stopping == 0 && !(m_stops_offline && m_good < needed())) {
@@ -80,7 +80,7 @@ public:
     }
 
 private:
-    Objection make(char const* code, Severity severity, std::string reason, std::string remedy) const
+    Objection make(char const* code, Severity severity, std::string reason, base::Advice remedy) const
     {
         return {.code = code,
                 .severity = severity,
@@ -91,10 +91,9 @@ private:
                 .queue = m_queue.name};
     }
 
-    std::string command(char const* verb) const
+    base::Advice command(std::string const& start) const
     {
-        return fmt::format("rmqha queue {} --vhost {} {}", verb, health::shell_word(m_queue.vhost),
-                           health::shell_word(m_queue.name));
+        return base::command(start + " --vhost {} {name}", m_queue.vhost, m_queue.name);
     }
 
     std::string counted_out() const
@@ -126,13 +125,14 @@ private:
         }
         if (m_queue.type == "quorum" && m_queue.leader.empty()) {
             out.push_back(make("STOP-NOT-KNOWN", Severity::unknown, "it has no leader, and the election may fail",
-                               "ask again in a few seconds; what its members say: " + command("status")));
+                               "ask again in a few seconds; what its members say: " + command("rmqha queue status")));
             return;
         }
         if (!m_queue.online) {
             out.push_back(make("STOP-NOT-KNOWN", Severity::unknown,
                                "the broker reported which nodes are running, but not which members are online",
-                               "on each node to be stopped: rabbitmq-diagnostics check_if_node_is_quorum_critical"));
+                               "on each node to be stopped: " +
+                                   base::command("rabbitmq-diagnostics check_if_node_is_quorum_critical")));
             return;
         }
         Names behind;
@@ -146,18 +146,18 @@ private:
             auto objection =
                 make("STOP-QUEUE-CATCHING-UP", Severity::critical,
                      fmt::format("members that would be left are behind the leader: {}", fmt::join(behind, ", ")),
-                     "wait until they have caught up: " + command("status"));
+                     "wait until they have caught up: " + command("rmqha queue status"));
             objection.left = m_left.size() - behind.size();
             objection.needed = needed();
             out.push_back(std::move(objection));
         }
     }
 
-    std::string remedy_of_majority() const
+    base::Advice remedy_of_majority() const
     {
         if (m_stopping == 0) { // of those that have died on running nodes
             return "restart the nodes whose members are offline, one at a time, and wait for each: " +
-                   command("status");
+                   command("rmqha queue status");
         }
         if (!m_useless.empty()) {
             return fmt::format("first bring back its members on {}", fmt::join(m_useless, ", "));
@@ -168,7 +168,7 @@ private:
         if (!m_draining.empty()) {
             return fmt::format("wait until the maintenance of {} is over", fmt::join(m_draining, ", "));
         }
-        return "give it more members: " + command("repair");
+        return "give it more members: " + command("rmqha queue repair");
     }
 
     void mirrors(std::vector<Objection>& out) const
@@ -180,7 +180,7 @@ private:
                               m_useless.empty() ? fmt::format("no replica would be left{}", counted_out())
                                                 : fmt::format("no synchronised replica would be left, only {}{}",
                                                               fmt::join(m_useless, ", "), counted_out()),
-                              !m_useless.empty() ? command("sync")
+                              !m_useless.empty() ? command("rmqha queue sync")
                               : m_stopping > 1   ? k_one_by_one
                                                  : "add or bring back nodes for its mirrors");
         objection.left = 0;

@@ -215,7 +215,7 @@ NamedKind const& kind_named(std::string const& word)
                            [](NamedKind const& one) { return std::string(one.word); });
     throw Error(ExitCode::usage, fmt::format("unknown kind \"{}\"", word),
                 word.starts_with("polic")
-                    ? "Policies have their own commands: rmqha policy --help"
+                    ? "Policies have their own commands: " + base::command("rmqha policy --help")
                     : fmt::format("Kinds: {}.{}", fmt::join(words, ", "), base::did_you_mean(word, words)));
 }
 

@@ -1,5 +1,6 @@
 #include "setup/changer.hpp"
 
+#include "base/advice.hpp"
 #include "management/own_queues.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
@@ -111,9 +112,9 @@ void settle_pending(session::Session& session, ClusterState const& state, std::v
     });
     write_pending(state, saved);
     if (!saved.empty()) {
-        session.console.warn(fmt::format("{}: saved what is still missing after the replacement; the next `rmqha setup "
-                                         "apply` restores it, unless you delete this file",
-                                         pending_file(state).string()));
+        session.console.warn(base::advice("{}: saved what is still missing after the replacement; the next `{}` "
+                                          "restores it, unless you delete this file",
+                                          pending_file(state).string(), base::command("rmqha setup apply")));
     }
 }
 

@@ -1,5 +1,6 @@
 #include "setup/plan.hpp"
 
+#include "base/advice.hpp"
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "base/spelling.hpp"
@@ -150,13 +151,15 @@ private:
                                   .fields = std::move(fields)});
     }
 
-    static std::string way_to_change_queue(std::vector<FieldChange> const& fields)
+    static base::Advice way_to_change_queue(std::vector<FieldChange> const& fields)
     {
         bool const migrates = std::ranges::any_of(fields, [](FieldChange const& field) {
             return field.name == "type" && field.before == R"("classic")" && field.after == R"("quorum")";
         });
-        return migrates ? "Use rmqha queue migrate to keep its messages, or --replace to delete them with the queue."
-                        : "--replace deletes the queue with its messages. To keep them, first use rmqha queue move.";
+        return migrates ? base::advice("Use {} to keep its messages, or --replace to delete them with the queue.",
+                                       base::command("rmqha queue migrate"))
+                        : base::advice("--replace deletes the queue with its messages. To keep them, first use {}.",
+                                       base::command("rmqha queue move"));
     }
 
     static std::string unchangeable(std::vector<FieldChange> const& fields)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "policy/plan.hpp"
 #include "setup/setup.hpp"
 #include "topology/message_count.hpp"
@@ -41,7 +42,7 @@ bool is_deletion(Change const& change);
 struct Obstacle {
     std::string object; ///< as title_of() has it
     std::string reason; ///< "its type cannot be changed: classic -> quorum"
-    std::string way{};  ///< a full sentence
+    base::Advice way{}; ///< a full sentence
 };
 
 /// What makes the cluster as files want it, by kind. Policies are planned by policy::plan_of().

@@ -1,5 +1,6 @@
 #include "setup/plugins.hpp"
 
+#include "base/advice.hpp"
 #include "policy/requests.hpp"
 
 #include <fmt/format.h>
@@ -21,9 +22,9 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 6> k_exchang
     {"x-recent-history", "rabbitmq_recent_history_exchange"},
 }};
 
-std::string way_to(std::string_view plugin)
+base::Advice way_to(std::string_view plugin)
 {
-    return fmt::format("Enable it on every node: rabbitmq-plugins enable {}", plugin);
+    return "Enable it on every node: " + base::command("rabbitmq-plugins enable {}", plugin);
 }
 
 /// Whether it may be there: "federation", also as a part of others: rabbitmq_federation_management brings it with it.

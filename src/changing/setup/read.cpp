@@ -27,8 +27,8 @@ using base::Error;
 using base::ExitCode;
 using nlohmann::json;
 
-constexpr config::FileKind k_file_kind{.made_by = "rmqha setup export",
-                                       .example = R"({"vhosts": [{"name": "shop"}], "queues": []})"};
+config::FileKind const k_file_kind{.made_by = base::command("rmqha setup export"),
+                                   .example = R"({"vhosts": [{"name": "shop"}], "queues": []})"};
 
 /// A member that is text; else `otherwise`.
 std::string text_in(json const& object, char const* name, std::string const& otherwise = "")

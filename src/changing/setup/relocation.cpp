@@ -67,7 +67,7 @@ std::vector<Identity> relocate(Setup& files, std::string const& target)
         std::ranges::any_of(files.policies, [](auto const& one) { return one.vhosts.has_value(); });
     if (sources.size() > 1 || has_pattern) {
         throw base::Error(base::ExitCode::data, "--to-vhost: the files are about several vhosts",
-                          "Export one with: rmqha setup export FILE --only-vhost VHOST");
+                          "Export one with: " + base::command("rmqha setup export FILE --only-vhost VHOST"));
     }
     std::vector<Identity> left_out;
     std::vector<Wanted> kept;

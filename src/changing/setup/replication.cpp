@@ -1,5 +1,6 @@
 #include "setup/replication.hpp"
 
+#include "base/advice.hpp"
 #include "policy/effective.hpp"
 #include "policy/rules.hpp"
 #include "release/features.hpp"
@@ -127,7 +128,8 @@ std::vector<topology::Difference> lost_replication(Plan const& plan, std::vector
                              .key = "replication",
                              .text = "its policy mirrors it, but RabbitMQ 4 has no mirrors: it would have one replica, "
                                      "and lose its messages with that node",
-                             .remedy = "`rmqha setup restore --quorum` makes quorum queues of those that can be.",
+                             .remedy = base::advice("`{}` makes quorum queues of those that can be.",
+                                                    base::command("rmqha setup restore --quorum")),
                              .vhost = queue.id.vhost});
         }
     }

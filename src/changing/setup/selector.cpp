@@ -51,10 +51,12 @@ void check_assignment(Selector const& selector, Assignment const& given)
 void check_identity(Identity const& id)
 {
     auto const& first = id.names.empty() ? id.vhost : id.names.front();
-    char const* const hint =
-        id.kind == Kind::parameter && first == "vhost-limits"      ? "Use: rmqha setup set limits VHOST KEY=VALUE"
-        : id.kind == Kind::parameter && first == "operator_policy" ? "Use: rmqha policy set --operator"
-        : id.kind == Kind::exchange && is_of_broker(id)            ? R"(Names that begin with "amq." are the broker's.)"
+    base::Advice const hint =
+        id.kind == Kind::parameter && first == "vhost-limits"
+            ? "Use: " + base::command("rmqha setup set limits VHOST KEY=VALUE")
+        : id.kind == Kind::parameter && first == "operator_policy"
+            ? "Use: " + base::command("rmqha policy set --operator")
+        : id.kind == Kind::exchange && is_of_broker(id) ? R"(Names that begin with "amq." are the broker's.)"
         : id.kind == Kind::global_parameter && is_own_parameter(first) && !first.starts_with("cluster_")
             ? "The broker sets it itself."
             : nullptr;
@@ -145,11 +147,12 @@ void require_identifying(Selector const& selector)
 {
     for (auto const& given : selector.assignments) {
         if (!given.member->identifies) {
-            auto const object = fmt::format("{} {}", selector.kind.word, base::shell_word(selector.name.value_or("")));
+            auto const name = selector.name.value_or("");
             throw Error(ExitCode::usage, fmt::format("{}: does not identify the {}", given.key(), selector.kind.word),
-                        fmt::format("To delete all of it: rmqha setup delete {0}\n"
-                                    "To change the field: rmqha setup set {0} {1}=VALUE",
-                                    object, given.key()));
+                        base::advice("To delete all of it: {}\nTo change the field: {}",
+                                     base::command("rmqha setup delete {} {name}", selector.kind.word, name),
+                                     base::command("rmqha setup set {} {name} {}=VALUE", selector.kind.word, name,
+                                                   given.key())));
         }
     }
 }
@@ -207,16 +210,16 @@ Object const& select_one(Selector const& selector, Desired const& actual)
     }
     auto const word = selector.kind.is_limits ? "vhost" : selector.kind.word;
     auto const subject = fmt::format("{} \"{}\"", word, selector.name.value_or(""));
-    auto const list = fmt::format("rmqha setup list {}s", word);
+    auto const list = base::command("rmqha setup list {}s", word);
     if (!found.empty()) {
         throw Error(ExitCode::usage, fmt::format("{}: {} objects match", subject, found.size()),
-                    fmt::format("Add KEY=VALUE to choose one. To see them: {} {}", list,
-                                base::shell_word(selector.name.value_or(""))));
+                    "Add KEY=VALUE to choose one. To see them: " +
+                        base::command("rmqha setup list {}s {name}", word, selector.name.value_or("")));
     }
     if (!selector.assignments.empty() &&
         !select({selector.kind, selector.vhost, selector.name}, actual.objects).empty()) {
         base::NotFound const other(ExitCode::no, subject + ": its fields do not have the given values",
-                                   fmt::format("See `{}`.", list));
+                                   base::advice("See `{}`.", list));
         if (std::ranges::all_of(selector.assignments, [](auto const& one) { return one.member->identifies; })) {
             throw base::NotFound(other);
         }
@@ -231,7 +234,7 @@ Object const& select_one(Selector const& selector, Desired const& actual)
                                      form_of(selector.kind.kind).vhost == "vhost"
                                          ? fmt::format(" in vhost \"{}\"", selector.vhost.value_or(""))
                                          : ""),
-                         fmt::format("See `{}`.", list));
+                         base::advice("See `{}`.", list));
 }
 
 Wanted assigned(Selector const& selector, Desired const& actual)

@@ -190,7 +190,7 @@ void require_visible(std::set<std::string> const& vhosts, Desired const& state)
             throw base::Error(
                 base::ExitCode::denied,
                 fmt::format(R"(vhost "{}": this user has no permission in it, or it does not exist)", vhost),
-                "`rmqha setup list vhosts` shows the vhosts of this user.");
+                base::advice("`{}` shows the vhosts of this user.", base::command("rmqha setup list vhosts")));
         }
     }
 }

@@ -115,7 +115,7 @@ QueueCoverage coverage_of_queue(topology::Model const& model, topology::Queue co
             set_gap(result, Gap::exchange_type,
                     fmt::format(R"(messages that wait in the x-delayed-message exchange "{}" are not copied)",
                                 *delayed.begin()));
-            result.remedy.clear();
+            result.remedy = {};
         }
     }
     return result;

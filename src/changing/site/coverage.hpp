@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "site/record.hpp"
 #include "topology/model.hpp"
 
@@ -38,7 +39,7 @@ struct QueueCoverage {
     bool is_durable = true;
     bool is_draining = false;    ///< it has lost its last binding, and keeps its copies until it is empty
     bool uses_extra_bcc = false; ///< instead of `bindings`
-    std::string remedy{};        ///< for the gap, or for `bypassed`
+    base::Advice remedy{};       ///< for the gap, or for `bypassed`
     Proof proof = Proof::none;
     std::uint64_t bypassed = 0; ///< messages of the last minutes that got no copy
     std::uint64_t doubtful = 0; ///< in the queue, from the sample in which the link began; they may have no copy

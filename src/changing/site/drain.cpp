@@ -1,5 +1,6 @@
 #include "site/drain.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/console.hpp"
 #include "site/copy_headers.hpp"
@@ -37,7 +38,7 @@ struct Remainder {
         return {base::ExitCode::partial,
                 fmt::format("{}: {} {}", first.site->title(), queue_title(first.vhost, first.queue),
                             messages > 0 ? "is not empty" : "does not report its length"),
-                "`rmqha queue status` shows its state, and who consumes from it."};
+                base::advice("`{}` shows its state, and who consumes from it.", base::command("rmqha queue status"))};
     }
 };
 

@@ -1,5 +1,6 @@
 #include "site/fence.hpp"
 
+#include "base/advice.hpp"
 #include "base/broker_tool.hpp"
 #include "base/json.hpp"
 #include "base/process.hpp"
@@ -213,7 +214,7 @@ void grant(Site& site, Permission const& permission)
               permission_title(permission));
 }
 
-std::string grant_command(Permission const& permission)
+base::Advice grant_command(Permission const& permission)
 {
     return base::tool_line({"rabbitmqctl", "set_permissions", "-p", permission.vhost},
                            {permission.user, permission.configure, permission.write, permission.read});

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "safety/harms.hpp"
 #include "setup/setup.hpp"
 #include "site/record.hpp"
@@ -40,7 +41,7 @@ std::vector<Permission> open_permissions(Site& site, FenceScope const& scope);
 void grant(Site& site, Permission const& permission);
 
 /// The line with which an operator does the same on a node's host.
-std::string grant_command(Permission const& permission);
+base::Advice grant_command(Permission const& permission);
 Permission all_permissions(std::string const& vhost, std::string const& user);
 
 /// Revokes the permissions, closes the connections, and returns once both are gone. Users with the tag monitoring keep

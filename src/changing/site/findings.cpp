@@ -1,5 +1,6 @@
 #include "site/findings.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "site/cautions.hpp"
 #include "site/fence.hpp"
@@ -22,7 +23,7 @@ public:
     std::vector<health::Finding> findings()
     {
         judge_site(m_status.active,
-                   fmt::format("if it is lost, and not only cut off: {}", command("switch --disaster")));
+                   base::advice("if it is lost, and not only cut off: {}", command("rmqha site switch --disaster")));
         judge_site(m_status.standby, "bring it back; until then, the buffers at the active site grow");
         judge_phase();
         if (m_status.record.phase == Phase::steady) {
@@ -47,18 +48,15 @@ private:
     {
         return health::Object::described_as(fmt::format("vhost \"{}\"", name));
     }
-    std::string command(std::string const& words) const
-    {
-        return fmt::format("rmqha site {} {}", words, m_status.options);
-    }
-    std::string size_advice() const
+    base::Advice command(std::string const& pattern) const { return base::command(pattern + " {}", m_status.options); }
+    base::Advice size_advice() const
     {
         return has_both() && takes_larger_messages(m_status.active.version, m_status.standby.version)
                    ? "if the standby logs \"message size\", raise its max_message_size; else "
                    : "";
     }
 
-    std::string line_remedy() const
+    base::Advice line_remedy() const
     {
         return size_advice() + "check the network between the sites, and whether the standby has an alarm";
     }
@@ -71,7 +69,7 @@ private:
         m_findings.push_back(std::move(finding));
     }
 
-    void judge_site(SiteStatus const& site, std::string const& remedy)
+    void judge_site(SiteStatus const& site, base::Advice const& remedy)
     {
         if (site.failure.empty()) {
             return;
@@ -91,11 +89,11 @@ private:
         if (phase == Phase::promoted) {
             add({"SITE-NO-STANDBY", Severity::critical, object_of(m_status.standby),
                  fmt::format("it was given up at {}, and has not rejoined", since),
-                 "when it is back: " + command("rejoin")});
+                 "when it is back: " + command("rmqha site rejoin")});
         } else if (phase != Phase::steady) {
             add({"SITE-SWITCHING", Severity::critical, object_of(m_status.active),
                  fmt::format("the switch to it began at {}, and is not finished", since),
-                 "unless it is still running: " + command("switch --resume")});
+                 "unless it is still running: " + command("rmqha site switch --resume")});
         }
         if (!m_status.unfenced.empty()) {
             add({"SITE-UNFENCED", Severity::critical, object_of(m_status.standby),
@@ -113,23 +111,23 @@ private:
             add({"SITE-DATA-LOST", Severity::critical, vhost_object(vhost),
                  fmt::format("queue \"{}\" at the active site shows no message, so its other messages may be lost too",
                              k_anchor),
-                 "if they are: " + command("switch --disaster --force") +
-                     "; to give up the copies: " + command("setup --accept lost-data")});
+                 "if they are: " + command("rmqha site switch --disaster --force") +
+                     "; to give up the copies: " + command("rmqha site setup --accept lost-data")});
         }
         if (m_status.drift && !m_status.drift->empty()) {
             add({"SITE-DRIFT", Severity::warning, "definitions",
                  "not up to date: " + first_and_more(m_status.pending.empty() ? *m_status.drift : m_status.pending),
-                 command("setup")});
+                 command("rmqha site setup")});
         }
         if (m_status.shares_link_user) {
             add({"SITE-SHARED-LOGIN", Severity::warning,
                  health::Object::described_as(fmt::format("user \"{}\"", k_site_name)),
                  "it may read the copies of all vhosts, and each vhost's policymakers can see its password",
-                 command("setup")});
+                 command("rmqha site setup")});
         }
         for (auto const& orphan : m_status.orphans) {
             add({"SITE-ORPHAN", Severity::warning, health::Object::described_as(orphan.title),
-                 "unused buffer: its cluster name does not match the other site's", command("setup")});
+                 "unused buffer: its cluster name does not match the other site's", command("rmqha site setup")});
         }
         if (!m_status.strays.empty()) {
             add({"SITE-STRAY", Severity::warning, object_of(m_status.standby),
@@ -140,7 +138,8 @@ private:
         if (m_status.undelivered > 0) {
             add({"SITE-UNDELIVERED", Severity::warning,
                  health::Object::described_as(base::counted(m_status.undelivered, "message")),
-                 "the lost site had them, and they have reached no consumer since", command("rejoin --deliver")});
+                 "the lost site had them, and they have reached no consumer since",
+                 command("rmqha site rejoin --deliver")});
         }
         for (auto const& [site, queue] : m_status.unrouted) {
             add({"SITE-UNROUTED", Severity::warning, health::Object::of_queue(queue.first, queue.second),
@@ -156,14 +155,14 @@ private:
         auto const& report = m_status.trim;
         if (has_both() && !m_status.is_trimming) {
             add({"SITE-NOT-TRIMMED", Severity::warning, object_of(m_status.standby), "nothing trims its copies",
-                 command("run")});
+                 command("rmqha site run")});
         } else if (has_both() && report && m_status.time - report->time > k_stale_after) {
             add({"SITE-NOT-TRIMMED", Severity::warning, object_of(m_status.standby),
                  "the last complete round was at " + base::format_time(report->time),
-                 "read the log of rmqha site run on " + report->process});
+                 base::advice("read the log of {} on ", base::command("rmqha site run")) + report->process});
         } else if (has_both() && report && !report->failure.empty() && m_status.emptied_vhosts.empty()) {
             add({"SITE-NOT-TRIMMED", Severity::warning, object_of(m_status.standby), report->failure,
-                 "read the log of rmqha site run on " + report->process});
+                 base::advice("read the log of {} on ", base::command("rmqha site run")) + report->process});
         }
     }
 
@@ -193,8 +192,8 @@ private:
                  first.note + (first.messages ? "" : "; its length is not known") +
                      (queues.size() > 1 ? fmt::format("; likewise {}", base::counted(queues.size() - 1, "other queue"))
                                         : ""),
-                 fmt::format("{}{}if such messages may be lost with the site, add --accept {}", first.remedy,
-                             first.remedy.empty() ? "" : "; ", to_string(gap))});
+                 base::advice("{}{}if such messages may be lost with the site, add --accept {}", first.remedy,
+                              first.remedy.empty() ? "" : "; ", to_string(gap))});
         }
     }
 
@@ -206,8 +205,8 @@ private:
             add({"SITE-UNCOVERED", Severity::warning, vhost_object(vhost),
                  fmt::format(R"(user "{}" does not have all permissions in it; it holds {})", m_status.user,
                              messages ? base::counted(*messages, "message") : "an unknown number of messages"),
-                 fmt::format("leave it out with --vhosts of site setup, or at {}: {}", m_status.active.name,
-                             grant_command(all_permissions(vhost, m_status.user)))});
+                 base::advice("leave it out with --vhosts of site setup, or at {}: {}", m_status.active.name,
+                              grant_command(all_permissions(vhost, m_status.user)))});
         }
     }
 
@@ -231,7 +230,8 @@ private:
         }
         if (queue.uses_extra_bcc && !queue.is_set_up) {
             add({"SITE-UNCOVERED", Severity::warning, object,
-                 "it has no extra_bcc: the queue is new, or was deleted and declared again", command("setup")});
+                 "it has no extra_bcc: the queue is new, or was deleted and declared again",
+                 command("rmqha site setup")});
         }
         if (queue.lag && queue.lag->time > m_limits.lag_max) {
             add({"SITE-LAG", Severity::warning, object,
@@ -245,7 +245,7 @@ private:
         if (queue.is_set_up && !queue.uncopied()) {
             add({"SITE-NOT-CHECKED", Severity::unknown, object,
                  "it, its buffer or its copy queue does not report a length",
-                 "run rmqha monitor status for both sites"});
+                 base::advice("run {} for both sites", base::command("rmqha monitor status"))});
         } else if (queue.is_set_up && queue.gap == Gap::none && queue.uncopied() > 0U &&
                    !m_limits.accepted.contains("default-exchange") && !m_limits.accepted.contains(k_backlog_key)) {
             add({"SITE-NOT-COPIED", Severity::warning, object,
@@ -279,13 +279,13 @@ private:
                  : queue.is_set_up
                      ? size_advice() +
                            "check that the standby's nodes reach the active site; the link reconnects by itself"
-                     : command("setup")});
+                     : command("rmqha site setup")});
         } else if (queue.probe == ProbeResult::missing) {
             bool const is_queued = queue.buffered > 0U;
             add({"SITE-PROBE", is_queued ? Severity::warning : Severity::critical, object,
                  is_queued ? "a probe did not get through its buffer in time"
                            : "its link is running, but a probe did not arrive",
-                 queue.is_set_up ? line_remedy() : command("setup")});
+                 queue.is_set_up ? line_remedy() : command("rmqha site setup")});
         } else if (queue.probe == ProbeResult::not_sent) {
             add({"SITE-NOT-CHECKED", Severity::unknown, object,
                  "no probe was sent" + (m_status.probe_failure.empty() ? "" : ": " + m_status.probe_failure), ""});

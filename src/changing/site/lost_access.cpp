@@ -48,9 +48,9 @@ std::vector<std::string> lost_access(Pair& pair)
     auto const lost = setup::get_setup(pair.standby().api()).setup;
     auto const active = setup::get_setup(pair.active().api()).setup;
     std::vector<std::string> differences;
-    auto const add = [&](std::string const& what, std::string const& command = "") {
+    auto const add = [&](std::string const& what, base::Advice const& command = {}) {
         differences.push_back(fmt::format("{} {}; if that still holds, {} at {}", pair.standby().title(), what,
-                                          command.empty() ? "do the same" : fmt::format("run `{}`", command),
+                                          command.empty() ? "do the same" : fmt::format("run `{}`", command.text()),
                                           pair.active().title()));
     };
     std::set<std::string> deleted;

@@ -36,10 +36,11 @@ void Pair::refresh()
         try {
             side.stored = read_record(side.site);
         } catch (Error const& error) {
-            side.failure = Error(error.code(), fmt::format("{}: {}", side.site.title(), error.what()),
-                                 error.code() == ExitCode::unavailable && !side.site.has_tunnel()
-                                     ? "`rmqha site status` shows the state of both sites."
-                                     : error.hint());
+            side.failure =
+                Error(error.code(), fmt::format("{}: {}", side.site.title(), error.what()),
+                      error.code() == ExitCode::unavailable && !side.site.has_tunnel()
+                          ? base::advice("`{}` shows the state of both sites.", base::command("rmqha site status"))
+                          : error.hint());
         }
         if (side.stored && (!m_record || is_newer(side.stored->record, *m_record))) {
             m_record = side.stored->record;
@@ -57,9 +58,9 @@ void Pair::refresh()
                     "Check --active and --standby. To reuse a site that has been replaced, reset its nodes.");
     }
     if (first->self == second->self) {
-        throw Error(
-            ExitCode::config, both + " are the same cluster, or one was made from the definitions of the other",
-            fmt::format("In the second case, run `rabbitmqctl clear_global_parameter {}` on the copy.", k_site_name));
+        throw Error(ExitCode::config, both + " are the same cluster, or one was made from the definitions of the other",
+                    base::advice("In the second case, run `{}` on the copy.",
+                                 base::command("rabbitmqctl clear_global_parameter {}", k_site_name)));
     }
 }
 
@@ -76,7 +77,7 @@ Record const& Pair::record() const
     throw base::NotFound(
         ExitCode::no,
         fmt::format("{} and {} are not set up as a pair", m_sides[0].site.title(), m_sides[1].site.title()),
-        fmt::format("Begin with `{}`.", command("plan")));
+        base::advice("Begin with `{}`.", command("rmqha site plan")));
 }
 
 Slot Pair::slot_of(Site const& site) const
@@ -95,9 +96,9 @@ void Pair::require_member(Site const& site) const
         throw Error(ExitCode::no,
                     site.title() + ": not part of this pair; it was rebuilt, or its context names another cluster",
                     slot_of(site) == record().active
-                        ? fmt::format("If its messages are lost, the standby has their copies: `{}`.",
-                                      command("switch --disaster"))
-                        : fmt::format("To make it the standby, run `{}`.", command("setup")));
+                        ? base::advice("If its messages are lost, the standby has their copies: `{}`.",
+                                       command("rmqha site switch --disaster"))
+                        : base::advice("To make it the standby, run `{}`.", command("rmqha site setup")));
     }
 }
 
@@ -130,15 +131,14 @@ void Pair::adopt(Site const& site, StoredRecord const& stored)
     m_record = stored.record;
 }
 
-std::string Pair::command(std::string_view words) const
+base::Advice Pair::command(std::string const& pattern) const
 {
-    return fmt::format("rmqha site {} {}", words, options());
+    return base::command(pattern + " {}", options());
 }
 
-std::string Pair::options() const
+std::vector<std::string> Pair::options() const
 {
-    return fmt::format("--active {} --standby {}", base::shell_word(m_sides.at(m_active).site.name()),
-                       base::shell_word(m_sides.at(1 - m_active).site.name()));
+    return {"--active", m_sides.at(m_active).site.name(), "--standby", m_sides.at(1 - m_active).site.name()};
 }
 
 } // namespace rmqha::site

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "site/record.hpp"
 #include "site/site.hpp"
 
@@ -46,9 +47,9 @@ public:
     void adopt(Site const& site, StoredRecord const& stored);
 
     /// "--active east --standby west".
-    std::string options() const;
-    /// "rmqha site WORDS" with those.
-    std::string command(std::string_view words) const;
+    std::vector<std::string> options() const;
+    /// A subcommand of `site`, with those.
+    base::Advice command(std::string const& pattern) const;
 
 private:
     struct Side {

@@ -1,5 +1,6 @@
 #include "site/plan.hpp"
 
+#include "base/advice.hpp"
 #include "base/random.hpp"
 #include "base/units.hpp"
 #include "policy/pattern.hpp"
@@ -32,8 +33,9 @@ void add_site_obstacles(SiteFacts const& site, Plan& plan)
                              "Switch it off with --extra-bcc ''."});
     }
     if (site.cluster_name.size() > k_longest_cluster_name) {
-        obstacles.push_back({title, fmt::format("its cluster name is longer than {} bytes", k_longest_cluster_name),
-                             "Set a shorter one with `rabbitmqctl set_cluster_name`."});
+        obstacles.push_back(
+            {title, fmt::format("its cluster name is longer than {} bytes", k_longest_cluster_name),
+             base::advice("Set a shorter one with `{}`.", base::command("rabbitmqctl set_cluster_name"))});
     }
 }
 
@@ -48,8 +50,8 @@ void add_scope_obstacles(Plan& plan)
             plan.obstacles.push_back({fmt::format("vhost \"{}\"", vhost),
                                       fmt::format(R"(user "{}" does not have all permissions at site "{}")",
                                                   plan.active.user, plan.active.name),
-                                      fmt::format("Leave it out with --vhosts, or run `{}` there.",
-                                                  grant_command(all_permissions(vhost, plan.active.user)))});
+                                      base::advice("Leave it out with --vhosts, or run `{}` there.",
+                                                   grant_command(all_permissions(vhost, plan.active.user)))});
         }
     }
     auto const covered = static_cast<std::size_t>(std::ranges::count_if(plan.queues, &QueueCoverage::is_covered));

@@ -53,7 +53,7 @@ Switch plan_planned_switch(Handover const& handover)
     pair.require_member(handover.from);
     if (is_after_disaster(phase)) {
         throw base::Error(base::ExitCode::no, handover.to.title() + " has not rejoined since the disaster",
-                          fmt::format("Run `{}` first.", pair.command("rejoin")));
+                          base::advice("Run `{}` first.", pair.command("rmqha site rejoin")));
     }
     Procedure procedure{.sites = {&handover.to, &handover.from}};
     auto& steps = procedure.steps;

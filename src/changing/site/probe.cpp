@@ -1,5 +1,6 @@
 #include "site/probe.hpp"
 
+#include "base/advice.hpp"
 #include "base/random.hpp"
 #include "flow/links.hpp"
 #include "site/site.hpp"
@@ -136,8 +137,9 @@ void require_links(ProbeRoute const& route, std::vector<QueueCoverage> const& qu
                                           route.upstream.title(), route.downstream.title(),
                                           link.status == "error" ? "down" : link.status, link.error.empty() ? "" : ": ",
                                           link.error),
-                              "Check that the nodes of each site reach those of the other. If they need other "
-                              "addresses than rmqha, give --active-uri and --standby-uri to `rmqha site setup`.");
+                              base::advice("Check that the nodes of each site reach those of the other. If they need "
+                                           "other addresses than rmqha, give --active-uri and --standby-uri to `{}`.",
+                                           base::command("rmqha site setup")));
         }
     }
 }

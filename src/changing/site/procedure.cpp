@@ -25,8 +25,8 @@ Outcome run(Pair& pair, Procedure const& procedure)
             journal.record(step.name, "", session.clock, [&] { step.work(outcome); });
         } catch (base::Error const& error) {
             throw base::Error(error.code(), error.what(),
-                              fmt::format("{}{}To continue, run the same command again.", error.hint(),
-                                          error.hint().empty() ? "" : " "));
+                              base::advice("{}{}To continue, run the same command again.", error.hint(),
+                                           error.hint().empty() ? "" : " "));
         }
     }
     return outcome;

@@ -63,7 +63,7 @@ void require_access(Site& lost, SiteFacts const& facts, Record const& record)
                 fmt::format(
                     R"({}: vhost "{}" holds messages that have no copy, and user "{}" does not have all permissions in it)",
                     lost.title(), vhost, facts.user),
-                fmt::format("Run `{}` there.", grant_command(all_permissions(vhost, facts.user))));
+                base::advice("Run `{}` there.", grant_command(all_permissions(vhost, facts.user))));
         }
     }
 }
@@ -211,7 +211,7 @@ Procedure plan_rejoin(Pair& pair, RejoinOptions const& options)
     pair.require_member(lost);
     if (phase != Phase::steady && phase != Phase::promoted) {
         throw base::Error(base::ExitCode::no, fmt::format("the switch to {} is not finished", active.title()),
-                          fmt::format("Run `{}`.", pair.command("switch --resume")));
+                          base::advice("Run `{}`.", pair.command("rmqha site switch --resume")));
     }
     Procedure procedure{.target = active.name(), .sites = {&active, &lost}, .is_rejoin = true};
     auto& steps = procedure.steps;

@@ -1,5 +1,6 @@
 #include "site/setup.hpp"
 
+#include "base/advice.hpp"
 #include "base/random.hpp"
 #include "flow/link_backlog.hpp"
 #include "management/problem.hpp"
@@ -132,16 +133,18 @@ void add_live_obstacles(Pair& pair, Plan& plan, SetupOptions const& options)
         if (!get_links(*site, 0)) {
             plan.obstacles.push_back(
                 {site->title(), "the federation plugins are not enabled",
-                 "Run `rabbitmq-plugins enable rabbitmq_federation rabbitmq_federation_management` on each node."});
+                 base::advice(
+                     "Run `{}` on each node.",
+                     base::command("rabbitmq-plugins enable rabbitmq_federation rabbitmq_federation_management"))});
         }
     }
     if (!pair.has_record() &&
         (session::share_a_node(pair.active().session().settings(), pair.standby().session().settings()) ||
          (!plan.active.state.id.empty() && plan.active.state.id == plan.standby.state.id &&
           plan.active.cluster_name == plan.standby.cluster_name))) {
-        plan.obstacles.push_back(
-            {pair.standby().title(), "it has the cluster ID and name of the active site",
-             "Name another cluster. If it is one, rename it with `rabbitmqctl set_cluster_name`."});
+        plan.obstacles.push_back({pair.standby().title(), "it has the cluster ID and name of the active site",
+                                  base::advice("Name another cluster. If it is one, rename it with `{}`.",
+                                               base::command("rabbitmqctl set_cluster_name"))});
     }
     auto const unfenceable =
         get_clients(pair.active(), fence_scope(plan.record, plan.record.active, plan.active.user)).unfenceable;
@@ -164,8 +167,8 @@ void add_live_obstacles(Pair& pair, Plan& plan, SetupOptions const& options)
         plan.obstacles.push_back(
             {fmt::format("vhost \"{}\"", plan.emptied_vhosts.front()),
              fmt::format("{} seems to have lost its messages, and the standby has copies", pair.active().title()),
-             fmt::format("Use the copies with `{}`, or give them up with --accept {}.",
-                         pair.command("switch --disaster --force"), k_lost_data_key)});
+             base::advice("Use the copies with `{}`, or give them up with --accept {}.",
+                          pair.command("rmqha site switch --disaster --force"), k_lost_data_key)});
     }
 }
 
@@ -202,7 +205,7 @@ void add_only_copies(Pair& pair, Plan& plan, SetupOptions const& options)
     }
     for (auto const& one : only_copy_obstacles(pair, deletions)) {
         plan.obstacles.push_back(
-            {"copies", one.text, fmt::format("{} To give them up, add --accept {}.", one.remedy, one.key)});
+            {"copies", one.text, base::advice("{} To give them up, add --accept {}.", one.remedy, one.key)});
     }
     for (auto& change : plan.links) {
         if (change.deletes_queue() && plan.unbound.contains({change.vhost, change.queue})) {
@@ -218,11 +221,11 @@ void require_no_switch(Pair& pair)
     auto const phase = pair.record().phase;
     if (phase == Phase::promoted && pair.is_member(pair.standby())) {
         throw Error(ExitCode::no, pair.standby().title() + " has not rejoined since the disaster",
-                    fmt::format("Run `{}`.", pair.command("rejoin")));
+                    base::advice("Run `{}`.", pair.command("rmqha site rejoin")));
     }
     if (phase != Phase::steady && phase != Phase::promoted) {
         throw Error(ExitCode::no, fmt::format("the switch to {} is not finished", pair.active().title()),
-                    fmt::format("Run `{}`.", pair.command("switch --resume")));
+                    base::advice("Run `{}`.", pair.command("rmqha site switch --resume")));
     }
 }
 
@@ -231,7 +234,7 @@ void require_no_late_messages(Pair& pair, SiteFacts const& active)
     if (pair.has_record() && pair.record().phase == Phase::promoted &&
         std::ranges::any_of(active.vhosts, [](auto const& vhost) { return copies_in(vhost.second) != 0U; })) {
         throw Error(ExitCode::no, pair.active().title() + " holds late messages from the lost site",
-                    fmt::format("Deliver them with `{}`.", pair.command("switch --resume")));
+                    base::advice("Deliver them with `{}`.", pair.command("rmqha site switch --resume")));
     }
 }
 

@@ -133,8 +133,8 @@ private:
             throw base::Error(base::ExitCode::partial,
                               queue_title(vhost, queue) +
                                   ": its link does not drain, and may hold the only copies of some messages",
-                              fmt::format("`{}` shows why. To give them up, add --accept {}.", m_pair.command("status"),
-                                          k_only_copies_key));
+                              base::advice("`{}` shows why. To give them up, add --accept {}.",
+                                           m_pair.command("rmqha site status"), k_only_copies_key));
         }
         m_settled.insert_range(std::exchange(m_plan.unbound, {}) | std::views::keys);
         write_unbound(m_pair.standby(), m_plan.record.epoch, {});

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "site/lag.hpp"
 #include "site/links.hpp"
 #include "site/trim_report.hpp"
@@ -19,7 +20,7 @@ struct QueueStatus {
     bool is_lasting = false; ///< see QueueCoverage
     Gap gap = Gap::none;
     std::string note{};
-    std::string remedy{};
+    base::Advice remedy{};
     Proof proof = Proof::all_copied;
     std::uint64_t bypassed = 0;      ///< in the last minutes, whether or not they are finished
     std::uint64_t seen_uncopied = 0; ///< unfinished, as `site run` has counted them
@@ -48,7 +49,7 @@ struct SiteStatus {
     std::string name;
     std::string version{};
     std::string failure{}; ///< why nothing else is known
-    std::string remedy{};
+    base::Advice remedy{};
     bool is_down = false; ///< the failure is the site's, not that of a login or a tunnel
 };
 
@@ -56,7 +57,7 @@ struct SiteStatus {
 struct Status {
     std::chrono::system_clock::time_point time{};
     Record record{};
-    std::string options{}; ///< "--active east --standby west", for remedies
+    std::vector<std::string> options{}; ///< "--active east --standby west", for remedies
     SiteStatus active{};
     SiteStatus standby{};
     std::vector<QueueStatus> queues{};

@@ -1,5 +1,6 @@
 #include "site/switch_gate.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/console.hpp"
 #include "release/features.hpp"
@@ -33,7 +34,7 @@ void check_plugins(Site& site, Plan const& plan, Procedure& procedure)
     }
 }
 
-[[noreturn]] void refuse(std::string const& reason, std::string const& hint)
+[[noreturn]] void refuse(std::string const& reason, base::Advice const& hint)
 {
     throw base::Error(base::ExitCode::no, reason, hint);
 }
@@ -41,7 +42,8 @@ void check_plugins(Site& site, Plan const& plan, Procedure& procedure)
 void require_no_alarm(Site& site)
 {
     if (!site.api().get(management::path::k_alarms, management::read_alarms, site.title()).empty()) {
-        refuse(site.title() + " has a memory or disk alarm", "It would block publishers. See `rmqha monitor status`.");
+        refuse(site.title() + " has a memory or disk alarm",
+               base::advice("It would block publishers. See `{}`.", base::command("rmqha monitor status")));
     }
 }
 
@@ -69,7 +71,7 @@ std::uint64_t check_queues(Handover const& handover, Plan const& plan)
             for (auto const& queue : vhost.model->topology().queues) {
                 if (outlives_clients(queue) && queue.type != "stream" && !vhost.readings.contains(queue.name)) {
                     refuse(fmt::format("site \"{}\": {} is not running", site->name, queue_title(name, queue.name)),
-                           "See `rmqha monitor status`.");
+                           base::advice("See `{}`.", base::command("rmqha monitor status")));
                 }
             }
         }
@@ -275,12 +277,12 @@ void check_readiness(Handover const& handover, Procedure& procedure)
     auto const plan = plan_of(record, inspect_all(handover.from, record), inspect_all(handover.to, record));
     if (!plan.drift.empty()) {
         refuse("the sites have drifted apart: " + first_and_more(plan.drift),
-               fmt::format("Run `{}` first.", pair.command("setup")));
+               base::advice("Run `{}` first.", pair.command("rmqha site setup")));
     }
     if (auto const unbound = read_unbound(handover.to, record.epoch); !unbound.empty()) {
         auto const& [vhost, queue] = unbound.begin()->first;
         refuse(queue_title(vhost, queue) + ": its link may hold the only copies of some messages",
-               fmt::format("Run `{}` first.", pair.command("setup")));
+               base::advice("Run `{}` first.", pair.command("rmqha site setup")));
     }
     if (!plan.foreign_links.empty() && !accepted.contains(k_foreign_links_key)) {
         refuse("shovels and federation links are not moved: " + first_and_more(plan.foreign_links),

@@ -133,8 +133,8 @@ private:
         if (pending.empty()) {
             return std::nullopt;
         }
-        return TrimEvent{"behind", fmt::format("trimming, but has not carried over {}; see: {}",
-                                               first_and_more(pending), m_pair.command("plan"))};
+        return TrimEvent{"behind", base::advice("trimming, but has not carried over {}; see: {}",
+                                                first_and_more(pending), m_pair.command("rmqha site plan"))};
     }
 
     TrimEvent fence_lost_site()
@@ -145,8 +145,9 @@ private:
         }
         fence_site(m_pair, lost);
         return {"fenced",
-                fmt::format("{} is back, and fenced; next: {}", lost.title(),
-                            m_pair.command(m_record.phase == Phase::promoted ? "rejoin" : "switch --resume"))};
+                base::advice("{} is back, and fenced; next: {}", lost.title(),
+                             m_record.phase == Phase::promoted ? m_pair.command("rmqha site rejoin")
+                                                               : m_pair.command("rmqha site switch --resume"))};
     }
 
     TrimEvent trim()
@@ -173,7 +174,7 @@ private:
                 vhost.interrupt();
                 report.is_complete = false;
                 event = {"keeping", fmt::format("keeping the copies of vhost \"{}\": {}", name, error.what())};
-                report.failure = event.text;
+                report.failure = event.text.text();
             }
             vhost.add_to(report);
             receive_until({});

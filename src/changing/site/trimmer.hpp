@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "site/pair.hpp"
 
 #include <functional>
@@ -14,7 +15,7 @@ struct TrimOptions {
 /// What the trimmer does from now on, or has just done.
 struct TrimEvent {
     std::string kind; ///< "trimming", "behind", "waiting", "keeping", "fenced"
-    std::string text;
+    base::Advice text;
 
     bool operator==(TrimEvent const&) const = default;
 };

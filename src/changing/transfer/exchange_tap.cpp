@@ -27,7 +27,7 @@ std::string tappable_type(topology::Exchange const& exchange)
                           fmt::format(R"(exchange "{}": with the type {}, a further queue may get a share of the )"
                                       "messages instead of copies",
                                       exchange.name, type),
-                          "Look into one of its queues instead: rmqha consume QUEUE --peek");
+                          "Look into one of its queues instead: " + base::command("rmqha consume QUEUE --peek"));
     }
     return type;
 }
@@ -97,14 +97,14 @@ TapPlan plan_tap(topology::Model const& model, TapOrder const& order)
     auto const& [exchange, keys, may_take_unroutable] = order;
     if (exchange.empty() || exchange == "amq.default") {
         throw base::Error(base::ExitCode::no, "nothing can be bound to the default exchange",
-                          "Look into the queue instead: rmqha consume QUEUE --peek");
+                          "Look into the queue instead: " + base::command("rmqha consume QUEUE --peek"));
     }
     auto const* const found = model.exchange(exchange);
     if (found == nullptr) {
         throw base::Error(
             base::ExitCode::no,
             fmt::format(R"(exchange "{}" in vhost "{}": no such exchange)", exchange, model.topology().vhost),
-            "See `rmqha setup list exchanges`.");
+            base::advice("See `{}`.", base::command("rmqha setup list exchanges")));
     }
     auto const type = tappable_type(*found);
     if (!keys.empty() && (type == "fanout" || type == "headers")) {

@@ -1,6 +1,7 @@
 #include "transfer/forwarder.hpp"
 
 #include "amqp/property_list.hpp"
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/console.hpp"
 #include "release/features.hpp"
@@ -182,9 +183,10 @@ std::string Forwarder::find_origin(amqp::Delivery const& delivery, std::optional
         auto const found = std::ranges::find_if( // Spring Cloud Stream names its error queues so
             queues, [&](std::string const& one) { return queues.size() == 1 || one + ".dlq" == m_options.source; });
         if (found == queues.end()) {
-            return fmt::format(R"(its original queue is not known: exchange "{}" may route key "{}" to no queue, )"
-                               "or to several; `rmqha queue move --to-origin` publishes it to that exchange",
-                               origin->exchange, key);
+            return base::advice("its original queue is not known: exchange \"{}\" may route key \"{}\" to no queue, or "
+                                "to several; `{}` publishes it to that exchange",
+                                origin->exchange, key, base::command("rmqha queue move --to-origin"))
+                .text();
         }
         origin->queue = *found;
     }

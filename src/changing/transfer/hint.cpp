@@ -1,6 +1,6 @@
 #include "transfer/hint.hpp"
 
-#include "base/remedy.hpp"
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "config/configuration.hpp"
 
@@ -23,7 +23,7 @@ std::vector<std::string> QueueCommand::words() const
     return words;
 }
 
-std::string queue_command(session::Session& session, QueueCommand command, std::string const& vhost)
+base::Advice queue_command(session::Session& session, QueueCommand command, std::string const& vhost)
 {
     command.options.insert(command.options.end(), {"--vhost", vhost});
     auto const flags = session.configuration().cluster_flags();
@@ -34,7 +34,7 @@ std::string queue_command(session::Session& session, QueueCommand command, std::
             command.options.push_back(flags[i]);
         }
     }
-    return "rmqha queue " + base::shell_line(command.words());
+    return base::command("rmqha queue {}", command.words());
 }
 
 base::Error about_target(base::Error const& error, session::Session& source, session::Session& target)
@@ -45,7 +45,7 @@ base::Error about_target(base::Error const& error, session::Session& source, ses
         return error;
     }
     return {error.code(), is_elsewhere ? fmt::format("context \"{}\": {}", there.context, error.what()) : error.what(),
-            base::as_typed(error.hint(), {.context = is_elsewhere ? there.context : "", .vhost = there.vhost})};
+            error.hint().reaching({.context = is_elsewhere ? there.context : "", .vhost = there.vhost})};
 }
 
 } // namespace rmqha::transfer

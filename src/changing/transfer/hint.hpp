@@ -18,7 +18,7 @@ struct QueueCommand {
 };
 
 /// For hints: the command line, with the options that lead to the session's cluster and to this vhost.
-std::string queue_command(session::Session& session, QueueCommand command, std::string const& vhost);
+base::Advice queue_command(session::Session& session, QueueCommand command, std::string const& vhost);
 
 /// An error of the target's vhost or cluster, with the commands of its hint for that place, not for the source's.
 base::Error about_target(base::Error const& error, session::Session& source, session::Session& target);

@@ -1,5 +1,6 @@
 #include "transfer/match_counter.hpp"
 
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "transfer/scan.hpp"
@@ -13,7 +14,7 @@ namespace rmqha::transfer {
 std::string matches_text(MatchCount const& count)
 {
     if (!count.matching) {
-        return "the matching messages were not counted: " + count.why_unknown;
+        return "the matching messages were not counted: " + count.why_unknown.text();
     }
     return fmt::format("{} of {} {}", base::format_count(*count.matching), base::counted(count.read, "message"),
                        count.read == 1 ? "matches" : "match");
@@ -30,7 +31,8 @@ MatchCount MatchCounter::preview(std::string const& queue)
         m_session.credentials().require_writable();
         auto const facts = Scan(m_session, {.queue = queue, .command = m_options.command, .preview = true}).facts();
         if (!facts.is_stream() && facts.ready > 0) {
-            return {.why_unknown = "a dry run takes no message; `rmqha queue inspect --where` counts them"};
+            return {.why_unknown = base::advice("a dry run takes no message; `{}` counts them",
+                                                base::command("rmqha queue inspect --where"))};
         }
         if (facts.ready > k_most_previewed) {
             return {.why_unknown =
@@ -83,9 +85,8 @@ void MatchCounter::require_negated_fields(std::vector<std::string> const& queues
                 base::ExitCode::usage,
                 fmt::format("--where: no message has {}, so its negation selects all {}", name,
                             base::counted(read, "message")),
-                fmt::format(
-                    "Nothing was removed. Check the name with `rmqha queue inspect {}`; if it is right, add --literal.",
-                    base::shell_word(queues.front())));
+                base::advice("Nothing was removed. Check the name with `{}`; if it is right, add --literal.",
+                             base::command("rmqha queue inspect {}", queues.front())));
         }
     }
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "transfer/selection.hpp"
 
 #include <cstdint>
@@ -19,7 +20,7 @@ struct ScanTally;
 struct MatchCount {
     std::optional<std::uint64_t> matching{};
     std::uint64_t read = 0;
-    std::string why_unknown{};
+    base::Advice why_unknown{};
 };
 /// "5 of 10 messages match", or why that is not known. Pure.
 std::string matches_text(MatchCount const& count);

@@ -1,5 +1,6 @@
 #include "transfer/move.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "output/console.hpp"
 #include "release/features.hpp"
@@ -79,7 +80,7 @@ void Move::Run::check_source()
     if (m_source.is_stream() && !m_order.copy) {
         throw base::Error(base::ExitCode::usage,
                           fmt::format("queue \"{}\" is a stream, which keeps its messages", m_order.from),
-                          "Copy them with `rmqha queue copy`.");
+                          base::advice("Copy them with `{}`.", base::command("rmqha queue copy")));
     }
     if (m_source.is_stream()) {
         m_here.console.note("the offsets that consumers have stored in the stream are not copied");

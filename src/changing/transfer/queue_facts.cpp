@@ -1,5 +1,6 @@
 #include "transfer/queue_facts.hpp"
 
+#include "base/advice.hpp"
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "base/poll.hpp"
@@ -197,10 +198,10 @@ void warn_of_spare(session::Session& session, QueueFacts const& facts)
     auto const spare = facts.queue.name + std::string(management::k_spare_suffix);
     if (facts.behavior && management::has_name(optional_answer(session, management::queue_path(facts.vhost, spare) +
                                                                             "?disable_stats=true"))) {
-        session.console.warn_incomplete(fmt::format(
-            R"(queue "{}" is being migrated, so messages may be in "{}"; if that was interrupted, finish it )"
-            "with `rmqha queue migrate --in-place`",
-            facts.queue.name, spare));
+        session.console.warn_incomplete(base::advice("queue \"{}\" is being migrated, so messages may be in \"{}\"; if "
+                                                     "that was interrupted, finish it with `{}`",
+                                                     facts.queue.name, spare,
+                                                     base::command("rmqha queue migrate --in-place")));
     }
 }
 

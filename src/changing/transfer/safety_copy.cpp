@@ -52,7 +52,7 @@ void warn_of_killed_runs(session::Session& session, QueueFacts const& facts)
             writer.end_queue({});
             writer.end_file();
             writer.publish();
-            session.console.warn(fmt::format(
+            session.console.warn(base::advice(
                 "queue \"{}\" may have dropped up to {} at its delivery limit when an earlier run was killed. "
                 "If they are missing, put them back with `{}`",
                 facts.queue.name, base::counted(messages, "message"),
@@ -302,16 +302,17 @@ void SafetyCopy::report(std::optional<std::uint64_t> dropped, std::uint64_t retu
     }
     m_dropped = {.messages = dropped.value_or(0), .file = load ? load->arguments.front() : ""};
     auto const copy = !load ? "No copy was saved."
-                            : fmt::format("{} To put them back, run `{}`.",
-                                          m_error ? fmt::format("Only some may be saved: {}.", m_error->what())
-                                          : dropped == returned ? "They are saved."
-                                                                : fmt::format("All {} that were requeued are saved.",
-                                                                              base::format_count(returned)),
-                                          queue_command(m_session, *load, m_facts.vhost));
+                            : base::advice("{} To put them back, run `{}`.",
+                                           m_error ? fmt::format("Only some may be saved: {}.", m_error->what())
+                                           : dropped == returned ? "They are saved."
+                                                                 : fmt::format("All {} that were requeued are saved.",
+                                                                               base::format_count(returned)),
+                                           queue_command(m_session, *load, m_facts.vhost));
     if (!dropped) {
-        return m_session.console.warn(fmt::format("the delivery limit of queue \"{}\" is not known, nor whether it has "
-                                                  "dropped messages that were requeued. {}",
-                                                  name, copy));
+        return m_session.console.warn(
+            base::advice("the delivery limit of queue \"{}\" is not known, nor whether it has "
+                         "dropped messages that were requeued. {}",
+                         name, copy));
     }
     m_session.console.error(fmt::format("queue \"{}\" has {} {} that had reached the delivery limit", name,
                                         dead_letters ? "dead-lettered" : "dropped", base::counted(*dropped, "message")),

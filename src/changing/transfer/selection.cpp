@@ -17,7 +17,7 @@ namespace rmqha::transfer {
 
 namespace {
 
-[[noreturn]] void refuse_condition(std::string_view typed, std::string_view reason, std::string hint)
+[[noreturn]] void refuse_condition(std::string_view typed, std::string_view reason, base::Advice hint)
 {
     throw base::Error(base::ExitCode::usage, fmt::format("--where \"{}\": {}", typed, reason), std::move(hint));
 }

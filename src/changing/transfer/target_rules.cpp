@@ -237,7 +237,7 @@ std::optional<Hazard> expiry_hazard(Comparison const& queues, std::string const&
     return std::nullopt;
 }
 
-std::string size_remedy(std::string const& failure)
+base::Advice size_remedy(std::string const& failure)
 {
     return !failure.contains("is larger than")
                ? ""

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "topology/difference.hpp"
 #include "transfer/queue_facts.hpp"
 
@@ -52,6 +53,6 @@ std::optional<Hazard> key_hazard(topology::Model const* model, std::string const
                                  topology::QueueBehavior const& behavior, std::string const& routing_key);
 
 /// What helps if this is why the broker refused a message: that it is too large. Otherwise empty.
-std::string size_remedy(std::string const& failure);
+base::Advice size_remedy(std::string const& failure);
 
 } // namespace rmqha::transfer

@@ -3,6 +3,7 @@
 #include "base/shell.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace rmqha::base {
 
@@ -38,10 +39,14 @@ std::vector<std::string> tool_argv(std::vector<std::string> const& command, std:
     return argv;
 }
 
-std::string tool_line(std::vector<std::string> const& command, std::vector<std::string> const& names)
+Advice tool_line(std::vector<std::string> const& command, std::vector<std::string> const& names)
 {
     auto const argv = tool_argv(command, names);
-    return std::string(std::ranges::all_of(argv, survives_wrapper) ? "" : k_as_broker_user) + shell_line(argv);
+    auto words = argv | std::views::transform(shell_word) | std::ranges::to<std::vector>();
+    if (!std::ranges::all_of(argv, survives_wrapper)) {
+        words.emplace(words.begin(), k_as_broker_user);
+    }
+    return Advice::of_words(std::move(words));
 }
 
 } // namespace rmqha::base

@@ -2,7 +2,7 @@
 
 namespace rmqha::base {
 
-Error::Error(ExitCode code, std::string const& message, std::string hint)
+Error::Error(ExitCode code, std::string const& message, Advice hint)
     : std::runtime_error(message), m_code(code), m_hint(std::move(hint))
 {
 }

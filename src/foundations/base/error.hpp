@@ -1,5 +1,7 @@
 #pragma once
 
+#include "base/advice.hpp"
+
 #include <fmt/core.h>
 
 #include <stdexcept>
@@ -31,10 +33,10 @@ enum class ExitCode : int {
 /// stop; the hint, if any, is a full sentence that says what to do.
 class Error : public std::runtime_error {
 public:
-    Error(ExitCode code, std::string const& message, std::string hint = {});
+    Error(ExitCode code, std::string const& message, Advice hint = {});
 
     ExitCode code() const noexcept { return m_code; }
-    std::string const& hint() const noexcept { return m_hint; }
+    Advice const& hint() const noexcept { return m_hint; }
 
     /// The same error, marked as "no node was reached". `address`: of the first that was tried, as HOST:PORT.
     Error at_unreached(std::string address) &&;
@@ -43,7 +45,7 @@ public:
 
 private:
     ExitCode m_code;
-    std::string m_hint;
+    Advice m_hint;
     std::string m_unreached;
 };
 

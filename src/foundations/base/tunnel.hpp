@@ -19,7 +19,7 @@ public:
         node_silent,
     };
 
-    TunnelError(Cause cause, std::string const& message, std::string hint = {})
+    TunnelError(Cause cause, std::string const& message, Advice hint = {})
         : Error(ExitCode::unavailable, message, std::move(hint)), m_cause(cause)
     {
     }

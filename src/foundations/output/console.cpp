@@ -200,10 +200,10 @@ void Console::flush_locked(int timeout)
     }
 }
 
-void Console::note(std::string_view text)
+void Console::note(base::Advice const& text)
 {
     if (!m_options.quiet) {
-        talk(fmt::format("rmqha: {}\n", escaped_lines(text)));
+        talk(fmt::format("rmqha: {}\n", escaped_lines(text.reaching(m_reach).text())));
     }
 }
 
@@ -234,13 +234,13 @@ void Console::detail(std::string_view text)
     }
 }
 
-void Console::warn(std::string_view text)
+void Console::warn(base::Advice const& text)
 {
     talk(fmt::format("rmqha: {} {}\n", styled("warning:", Style::warning, m_talk_color),
-                     escaped_lines(base::without_secrets(text))));
+                     escaped_lines(base::without_secrets(text.reaching(m_reach).text()))));
 }
 
-void Console::warn_incomplete(std::string_view text)
+void Console::warn_incomplete(base::Advice const& text)
 {
     m_incomplete = true;
     warn(text);
@@ -251,12 +251,12 @@ void Console::ask(std::string_view question)
     talk(fmt::format("rmqha: {}", escaped_lines(question)));
 }
 
-void Console::error(std::string_view text, std::string_view hint)
+void Console::error(std::string_view text, base::Advice const& hint)
 {
     auto message = fmt::format("rmqha: {} {}\n", styled("error:", Style::bad, m_talk_color),
                                escaped_lines(base::without_secrets(text)));
     if (!hint.empty()) {
-        message += fmt::format("hint: {}\n", escaped_lines(hint));
+        message += fmt::format("hint: {}\n", escaped_lines(hint.reaching(m_reach).text()));
     }
     talk(message);
 }

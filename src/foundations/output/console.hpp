@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "output/layout.hpp"
 
 #include <atomic>
@@ -64,14 +65,19 @@ public:
     int answer_fd() const noexcept { return m_streams.answer; }
 
     // Control characters in what follows are escaped, line ends aside. A stderr that cannot be written to is ignored.
-    void note(std::string_view text);                         ///< "rmqha: text" unless quiet
-    void detail(std::string_view text);                       ///< the same, only when verbose
-    void warn(std::string_view text);                         ///< "rmqha: warning: text"
-    void ask(std::string_view question);                      ///< "rmqha: question", the cursor behind it
-    void error(std::string_view text, std::string_view hint); ///< "rmqha: error: text", then "hint: hint" unless empty
+    void note(base::Advice const& text); ///< "rmqha: text" unless quiet
+    void detail(std::string_view text);  ///< the same, only when verbose
+    void warn(base::Advice const& text); ///< "rmqha: warning: text"
+    void ask(std::string_view question); ///< "rmqha: question", the cursor behind it
+    void error(std::string_view text,
+               base::Advice const& hint); ///< "rmqha: error: text", then "hint: hint" unless empty
+
+    /// The options that advised commands get in notes, warnings and hints. Call it before anything is written.
+    void set_reach(base::Reach reach) { m_reach = std::move(reach); }
+    base::Reach const& reach() const noexcept { return m_reach; }
 
     /// Warns that a part of the job was left out. A command that would exit with 0 then exits with 3.
-    void warn_incomplete(std::string_view text);
+    void warn_incomplete(base::Advice const& text);
     bool is_incomplete() const noexcept { return m_incomplete; }
 
     /// Has `text` noted once at the end, by print_footnote(), if an answer or a message contains `marker`. Call it
@@ -101,6 +107,7 @@ private:
     Options m_options;
     Streams m_streams;
     base::Stop const* m_stop;
+    base::Reach m_reach;
     bool m_color = false;
     bool m_talk_color = false;
     bool m_answer_to_terminal = false;

@@ -73,13 +73,15 @@ void Crew::gather(CrewOptions const& options)
     for (auto const end = clock.now() + options.patience; m_agents.size() < m_wanted;) {
         m_world.phase(fmt::format("{} of {} agents connected", m_agents.size(), m_wanted));
         if (clock.now() >= end) {
-            throw Error(ExitCode::timeout,
-                        fmt::format("only {} of {} agents connected within {}{}{}", m_agents.size(), m_wanted,
-                                    base::format_duration(options.patience), m_agents.empty() ? "" : ": ",
-                                    fmt::join(names(), ", ")),
-                        fmt::format("Run \"rmqha bench agent{}\" on each host, with the same cluster and vhost, or "
-                                    "wait longer with --wait.",
-                                    options.group == k_default_group ? "" : " --group " + options.group));
+            throw Error(
+                ExitCode::timeout,
+                fmt::format("only {} of {} agents connected within {}{}{}", m_agents.size(), m_wanted,
+                            base::format_duration(options.patience), m_agents.empty() ? "" : ": ",
+                            fmt::join(names(), ", ")),
+                base::advice("Run \"{}\" on each host, with the same cluster and vhost, or wait longer with --wait.",
+                             options.group == k_default_group
+                                 ? base::command("rmqha bench agent")
+                                 : base::command("rmqha bench agent --group {}", options.group)));
         }
         clock.sleep_until(clock.now() + k_turn, m_world.stop);
         attend();

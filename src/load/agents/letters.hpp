@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "bench/part.hpp"
 
 #include <cstddef>
@@ -34,7 +35,7 @@ struct Report {
 struct Complaint {
     int code = 0; ///< base::ExitCode
     std::string message;
-    std::string hint;
+    base::Advice hint;
 };
 
 /// For the above, bench::Times, bench::Part::Findings and std::vector<bench::Claim>.

@@ -26,11 +26,12 @@ public:
 
     [[noreturn]] void refuse(std::string const& why) const
     {
-        throw base::Error(
-            base::ExitCode::data,
-            fmt::format("\"{}\" is not a benchmark result: {}{}", m_file,
-                        m_path.empty() ? "" : fmt::format("\"{}\" ", m_path), why),
-            "Results are written by \"rmqha bench run --format json\" and \"rmqha bench compare --format json\".");
+        throw base::Error(base::ExitCode::data,
+                          fmt::format("\"{}\" is not a benchmark result: {}{}", m_file,
+                                      m_path.empty() ? "" : fmt::format("\"{}\" ", m_path), why),
+                          base::advice("Results are written by \"{}\" and \"{}\".",
+                                       base::command("rmqha bench run --format json"),
+                                       base::command("rmqha bench compare --format json")));
     }
     bool has(char const* key) const { return m_json.is_object() && m_json.contains(key); }
     bool is_null() const { return m_json.is_null(); }
@@ -272,7 +273,7 @@ Result read_result(std::string_view text, std::string const& file)
     if (candidates.size() != 1 || candidates.front().rounds.size() != 1) {
         throw base::Error(base::ExitCode::data,
                           fmt::format("\"{}\" contains several results, but only one is allowed", file),
-                          "To write one: rmqha bench run --format json");
+                          "To write one: " + base::command("rmqha bench run --format json"));
     }
     return std::move(candidates.front().rounds.front());
 }

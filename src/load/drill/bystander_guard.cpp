@@ -1,5 +1,6 @@
 #include "drill/bystander_guard.hpp"
 
+#include "base/advice.hpp"
 #include "base/poll.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
@@ -122,10 +123,10 @@ std::vector<NodeGroup> BystanderGuard::harmless(FaultKind kind, std::vector<Node
         throw base::Error(base::ExitCode::no,
                           fmt::format("{} can lose {}{}", fault_title(kind, group), safety::losses_text(losses),
                                       candidates.size() > 1 ? "; no other node is free of such losses" : ""),
-                          fmt::format("No {}fault was injected. {}To go ahead anyway, add {}.",
-                                      m_has_begun ? "further " : "",
-                                      remedy.empty() ? "" : fmt::format("To avoid the loss: {}. ", remedy),
-                                      safety::accept_option(losses)));
+                          base::advice("No {}fault was injected. {}To go ahead anyway, add {}.",
+                                       m_has_begun ? "further " : "",
+                                       remedy.empty() ? "" : base::advice("To avoid the loss: {}. ", remedy),
+                                       safety::accept_option(losses)));
     }
     std::vector<NodeGroup> groups;
     for (auto const& [group, losses] : costs) {
@@ -173,10 +174,10 @@ void BystanderGuard::admit_restart()
     safety::StopQuestion const step{.nodes = {}, .disturbance = safety::Disturbance::partition};
     auto const harms = safety::harms_of(m_facts, step);
     if (auto const losses = safety::unaccepted(harms, m_options.accepted); !losses.empty()) {
-        throw base::Error(base::ExitCode::unavailable,
-                          "the cluster did not recover by itself, and restarting its nodes can lose " +
-                              safety::losses_text(losses),
-                          "No node was restarted for that. Repair it with: rmqha failover recover --cluster");
+        throw base::Error(
+            base::ExitCode::unavailable,
+            "the cluster did not recover by itself, and restarting its nodes can lose " + safety::losses_text(losses),
+            "No node was restarted for that. Repair it with: " + base::command("rmqha failover recover --cluster"));
     }
     m_gate.announce(harms);
     m_gate.record(m_facts, step);

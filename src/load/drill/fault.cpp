@@ -232,7 +232,7 @@ private:
              eval(erlang::k_has_memory_alarm, m_never).starts_with("true");) {
             if (m_site.clock.now() >= deadline) {
                 throw Error(ExitCode::unavailable, m_node + ": its memory alarm does not clear",
-                            "Check its memory use: rmqha monitor status");
+                            "Check its memory use: " + base::command("rmqha monitor status"));
             }
             m_site.clock.sleep_until(m_site.clock.now() + 1s, m_never);
         }

@@ -115,11 +115,13 @@ std::string Queue::leader() const
     return queue == nullptr ? "" : queue->leader;
 }
 
-std::string Queue::left_behind(std::string const& why) const
+base::Advice Queue::left_behind(std::string const& why) const
 {
-    auto const rest = m_name + " --yes " + base::shell_line(m_session.configuration().cluster_flags());
-    return fmt::format("queue \"{}\" was left behind{}; delete it with: rmqha queue delete {}{}", m_name, why, rest,
-                       m_policy ? "; and its policy with: rmqha policy delete " + rest : "");
+    auto const flags = m_session.configuration().cluster_flags();
+    return base::advice(
+        "queue \"{}\" was left behind{}; delete it with: {}{}", m_name, why,
+        base::command("rmqha queue delete {} --yes {}", m_name, flags),
+        m_policy ? "; and its policy with: " + base::command("rmqha policy delete {} --yes {}", m_name, flags) : "");
 }
 
 } // namespace rmqha::drill

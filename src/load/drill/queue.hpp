@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "session/management.hpp"
 #include "session/session.hpp"
 #include "workload/queue_type.hpp"
@@ -35,7 +36,7 @@ public:
     /// The node that leads it; empty when nobody says so within a second.
     std::string leader() const;
     /// Says, should it come to that, that the queue is still there, and how it is removed.
-    std::string left_behind(std::string const& why = {}) const;
+    base::Advice left_behind(std::string const& why = {}) const;
 
 private:
     Queue(session::Session& session, session::Management& api, QueueOptions const& options, std::string name);

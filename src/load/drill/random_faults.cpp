@@ -51,8 +51,8 @@ void RandomFaults::run()
         m_broken = false;
         m_problem = error.what();
         auto const* const ours = dynamic_cast<base::Error const*>(&error);
-        m_session.console.warn(fmt::format("no more faults: {}{}", m_problem,
-                                           ours == nullptr || ours->hint().empty() ? "" : ". " + ours->hint()));
+        m_session.console.warn(base::advice("no more faults: {}{}", m_problem,
+                                            ours == nullptr || ours->hint().empty() ? "" : ". " + ours->hint()));
     }
 }
 

@@ -1,5 +1,6 @@
 #include "drill/remains.hpp"
 
+#include "base/advice.hpp"
 #include "base/stop.hpp"
 #include "output/console.hpp"
 
@@ -40,7 +41,7 @@ Remains::~Remains()
     current().remains = nullptr;
 }
 
-void Remains::set(std::vector<std::string> sentences)
+void Remains::set(std::vector<base::Advice> sentences)
 {
     std::lock_guard const lock(current().mutex);
     m_sentences = std::move(sentences);
@@ -56,15 +57,16 @@ void Remains::tell() noexcept
     }
 }
 
-std::string broken_behind(FaultKind fault, std::string const& node)
+base::Advice broken_behind(FaultKind fault, std::string const& node)
 {
     switch (fault) {
     case FaultKind::command:
         return fmt::format("{} was left broken by the --exec command; repair it manually", node);
     case FaultKind::restart:
-        return fmt::format("{} may still be starting; check rmqha monitor status", node);
+        return base::advice("{} may still be starting; check {}", node, base::command("rmqha monitor status"));
     case FaultKind::drain:
-        return fmt::format("{} was left in maintenance mode; on its host, run: rabbitmq-upgrade revive", node);
+        return base::advice("{} was left in maintenance mode; on its host, run: {}", node,
+                            base::command("rabbitmq-upgrade revive"));
     default:
         return fmt::format("{} was left broken by {}; restart it", node, to_string(fault));
     }

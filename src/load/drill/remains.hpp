@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "drill/fault.hpp"
 #include "session/session.hpp"
 
@@ -17,16 +18,16 @@ public:
     ~Remains();
 
     /// A sentence for each thing.
-    void set(std::vector<std::string> sentences);
+    void set(std::vector<base::Advice> sentences);
 
 private:
     static void tell() noexcept; ///< a Stop::LastAct
 
     session::Session& m_session;
-    std::vector<std::string> m_sentences;
+    std::vector<base::Advice> m_sentences;
 };
 
 /// Says that the node is still broken, and what helps it.
-std::string broken_behind(FaultKind fault, std::string const& node);
+base::Advice broken_behind(FaultKind fault, std::string const& node);
 
 } // namespace rmqha::drill

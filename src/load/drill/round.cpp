@@ -100,7 +100,7 @@ private:
         throw base::Error(base::ExitCode::timeout,
                           blocked ? "an alarm blocks publishers, though no fault has been injected yet"
                                   : "some publishers cannot publish, though no fault has been injected yet",
-                          "Check whether the cluster is healthy: rmqha monitor status");
+                          "Check whether the cluster is healthy: " + base::command("rmqha monitor status"));
     }
 
     /// Throws Interrupted, and Error(timeout) at the deadline.

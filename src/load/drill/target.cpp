@@ -121,7 +121,7 @@ Target::Target(session::Session& session, TargetOptions const& options, std::uni
         throw Error(ExitCode::unavailable,
                     fmt::format("the cluster is already degraded; not injecting another fault: {}: in maintenance mode",
                                 drained->label()),
-                    "Bring it back first: rmqha cluster revive " + drained->label());
+                    "Bring it back first: " + base::command("rmqha cluster revive {}", drained->label()));
     }
     require_whole(session.stop);
 }
@@ -137,7 +137,7 @@ void Target::require_whole(base::Stop const& stop)
     });
     if (!problem.empty()) {
         throw Error(ExitCode::unavailable, "the cluster is already degraded; not injecting another fault: " + problem,
-                    "Repair it first. Check it with: rmqha failover detect");
+                    "Repair it first. Check it with: " + base::command("rmqha failover detect"));
     }
 }
 
@@ -229,7 +229,7 @@ void Target::await_readiness()
     });
     if (!problem.empty()) {
         throw Error(ExitCode::unavailable, "the cluster did not recover in time: " + problem,
-                    "Check it with: rmqha failover detect");
+                    "Check it with: " + base::command("rmqha failover detect"));
     }
 }
 
@@ -240,7 +240,7 @@ void Target::await(std::vector<std::string> const& nodes, base::milliseconds pat
     });
     if (!problem.empty()) {
         throw Error(ExitCode::unavailable, "the cluster did not recover in time: " + problem,
-                    "Check it with: rmqha failover detect");
+                    "Check it with: " + base::command("rmqha failover detect"));
     }
 }
 

@@ -23,7 +23,8 @@ std::vector<std::string> zone_to_break(zones::Layout const& layout, std::string 
         throw base::Error(base::ExitCode::no,
                           fmt::format(R"(--zone: zone "{}" has {} of {} nodes, so the others are no majority)", zone,
                                       nodes.size(), all.size()),
-                          "No fault was injected. See what its loss would cost: rmqha monitor audit");
+                          "No fault was injected. See what its loss would cost: " +
+                              base::command("rmqha monitor audit"));
     }
     return {nodes.begin(), nodes.end()};
 }

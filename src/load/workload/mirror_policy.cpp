@@ -52,7 +52,8 @@ Value required(management::Answer<Value> answer)
         auto const what = fmt::format("policy to mirror the queues: {}", problem->reason);
         if (problem->kind == Kind::silent) {
             throw Error(ExitCode::timeout, what,
-                        "One hung node can delay the others by up to a minute. Check `rmqha monitor status`.");
+                        base::advice("One hung node can delay the others by up to a minute. Check `{}`.",
+                                     base::command("rmqha monitor status")));
         }
         bool const denied = problem->kind == Kind::credentials || problem->kind == Kind::permission;
         throw Error(denied ? ExitCode::denied : ExitCode::unavailable, what);

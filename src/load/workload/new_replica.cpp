@@ -106,7 +106,8 @@ NewReplica::NewReplica(session::Session& session, runner::Runner& runner, Order 
     if (m_node.empty()) {
         throw Error(ExitCode::unavailable,
                     fmt::format("only {} is running; a second replica needs another node", m_queue.leader),
-                    "Check `rmqha monitor status`. To try it locally, create a cluster with `rmqha cluster up`.");
+                    base::advice("Check `{}`. To try it locally, create a cluster with `{}`.",
+                                 base::command("rmqha monitor status"), base::command("rmqha cluster up")));
     }
     if (order.type == QueueType::quorum) {
         m_sign = sign_of_member();
@@ -170,7 +171,7 @@ void NewReplica::check(std::function<std::string()> const& remaining)
     for (auto const& node : m_api.get(management::path::k_nodes, management::read_nodes, "nodes")) {
         if (!node.running && (node.name == m_node || node.name == m_queue.leader)) {
             throw Error(ExitCode::unavailable, fmt::format("{}: its node {} stopped running", label, node.name),
-                        "Check `rmqha monitor status`.");
+                        base::advice("Check `{}`.", base::command("rmqha monitor status")));
         }
     }
 }

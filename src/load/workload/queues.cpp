@@ -120,7 +120,8 @@ void Queues::find()
 {
     auto const channel = connector(m_target.stop).connect(m_target.deadline).channel;
     for (auto const& name : m_names) {
-        auto state = declare(*channel, {.name = name, .passive = true}, "Create it first: rmqha queue declare NAME");
+        auto state = declare(*channel, {.name = name, .passive = true},
+                             "Create it first: " + base::command("rmqha queue declare NAME"));
         if (state.messages > 0 || state.consumers > 0) {
             m_in_use.push_back(std::move(state));
         }
@@ -128,7 +129,7 @@ void Queues::find()
     channel->close(m_target.clock.now() + k_farewell);
 }
 
-amqp::QueueState Queues::declare(amqp::Channel& channel, amqp::QueueSpec const& spec, std::string const& hint)
+amqp::QueueState Queues::declare(amqp::Channel& channel, amqp::QueueSpec const& spec, base::Advice const& hint)
 {
     try {
         return channel.declare_queue(spec, std::min(m_target.deadline, m_target.clock.now() + k_patience));
@@ -207,9 +208,9 @@ void Queues::remove() noexcept
     m_target.console.clear_progress();
     if (left > 0) {
         m_target.console.warn_incomplete(
-            fmt::format("could not delete {} temporary queues ({}); once all nodes are running, "
-                        "delete each with: rmqha queue delete {} NAME --yes",
-                        base::format_count(left), reason, base::shell_line(m_target.cluster_flags)));
+            base::advice("could not delete {} temporary queues ({}); once all nodes are running, delete each with: {}",
+                         base::format_count(left), reason,
+                         base::command("rmqha queue delete {} NAME --yes", m_target.cluster_flags)));
     }
     if (m_channel) {
         m_channel->close(m_target.clock.now() + k_farewell);

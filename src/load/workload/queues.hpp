@@ -1,13 +1,13 @@
 #pragma once
 
-#include "session/session.hpp"
-#include "workload/queue_type.hpp"
-
 #include "amqp/channel.hpp"
+#include "base/advice.hpp"
 #include "base/connection_options.hpp"
 #include "base/stop.hpp"
 #include "client/connector.hpp"
 #include "output/console.hpp"
+#include "session/session.hpp"
+#include "workload/queue_type.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -59,7 +59,7 @@ private:
     void find();
     void declare();
     /// What the failure says, with this hint unless it is empty.
-    amqp::QueueState declare(amqp::Channel& channel, amqp::QueueSpec const& spec, std::string const& hint);
+    amqp::QueueState declare(amqp::Channel& channel, amqp::QueueSpec const& spec, base::Advice const& hint);
     client::Connector connector(base::Stop& stop) const;
     void reconnect();
     void remove() noexcept;

@@ -2,6 +2,7 @@
 
 #include "alerts/alerts.hpp"
 #include "alerts/hooks.hpp"
+#include "base/advice.hpp"
 #include "config/option_file.hpp"
 #include "http/transport.hpp"
 
@@ -52,7 +53,7 @@ std::vector<health::Finding> tell_alertmanagers(session::Session& session, Recei
                                                 health::Report const& report, base::TimePoint deadline)
 {
     std::vector<health::Finding> problems;
-    auto const not_told = [&](std::string const& url, std::string const& trouble, std::string const& remedy) {
+    auto const not_told = [&](std::string const& url, std::string const& trouble, base::Advice const& remedy) {
         problems.push_back({"ALERTMANAGER", health::Severity::unknown, health::k_check_itself,
                             fmt::format("cannot send alerts to the Alertmanager at {}: {}", shown(url), trouble),
                             remedy, "check"});

@@ -1,8 +1,8 @@
 #include "audit/judging.hpp"
+#include "base/advice.hpp"
 #include "base/shell.hpp"
-#include "management/password.hpp"
-
 #include "base/units.hpp"
+#include "management/password.hpp"
 
 #include <fmt/format.h>
 
@@ -13,9 +13,9 @@
 namespace rmqha::audit {
 namespace {
 
-std::string set_user_command(std::string const& user, char const* assignment)
+base::Advice set_user_command(std::string const& user, char const* assignment)
 {
-    return fmt::format("rmqha setup set user {}{} {}", user.starts_with('-') ? "-- " : "", base::shell_word(user), assignment);
+    return base::command("rmqha setup set user {name} {}", user, assignment);
 }
 
 std::string user_label(std::string const& name)
@@ -30,7 +30,7 @@ bool is_loopback(std::string_view address)
 
 /// Listeners of this protocol that others than the node's own machine reach.
 Findings plain(Facts const& facts, char const* code, std::string_view protocol, std::string const& evidence,
-               std::string const& remedy)
+               base::Advice const& remedy)
 {
     if (auto const* const problem = problem_of(facts.listeners)) {
         return {not_told(code, "listeners", *problem)};
@@ -63,7 +63,7 @@ Findings guest_user(Facts const& facts)
              {user_label("guest")},
              1,
              "the default user \"guest\" still exists, and its password is public",
-             "create another administrator first, then: rmqha setup delete user guest"}};
+             "create another administrator first, then: " + base::command("rmqha setup delete user guest")}};
 }
 
 Findings default_password(Facts const& facts)

@@ -1,5 +1,5 @@
 #include "audit/judging.hpp"
-
+#include "base/advice.hpp"
 #include "base/units.hpp"
 
 #include <fmt/format.h>
@@ -69,7 +69,8 @@ Findings connections_on_one_node(Facts const& facts)
              {*nodes.begin()},
              1,
              fmt::format("has all {} client connections: they are all lost at once if it fails", count),
-             "give the clients the addresses of all nodes, or a load balancer (rmqha monitor serve --agent-listen)"}};
+             base::advice("give the clients the addresses of all nodes, or a load balancer ({})",
+                          base::command("rmqha monitor serve --agent-listen"))}};
 }
 
 Findings heartbeat_off(Facts const& facts)
@@ -171,7 +172,7 @@ Findings prefetch_unlimited(Facts const& facts)
     }
     if (!unknown.empty()) {
         findings.push_back(unknown.finding(k_code, Severity::unknown, "its length is not known",
-                                           "see why: rmqha monitor status --explain"));
+                                           "see why: " + base::command("rmqha monitor status --explain")));
     }
     return findings;
 }

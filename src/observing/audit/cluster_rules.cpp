@@ -1,7 +1,7 @@
 #include "audit/judging.hpp"
-#include "release/support_ends.hpp"
-
+#include "base/advice.hpp"
 #include "base/units.hpp"
+#include "release/support_ends.hpp"
 
 #include <fmt/format.h>
 
@@ -17,7 +17,11 @@ constexpr double k_watermark_max = 0.7;
 /// memory's high watermark at least.
 constexpr std::uint64_t k_disk_default = 50'000'000;
 
-constexpr auto* k_environment_remedy = "rabbitmqctl environment --formatter json | rmqha monitor audit --environment -";
+base::Advice environment_remedy()
+{
+    return base::advice("{} | {}", base::command("rabbitmqctl environment --formatter json"),
+                        base::command("rmqha monitor audit --environment -"));
+}
 
 } // namespace
 
@@ -34,7 +38,7 @@ Findings single_node(Facts const& facts)
              {"cluster"},
              1,
              "single node: any failure is a full outage",
-             "add two nodes: rmqha cluster join NODE --to NODE"}};
+             "add two nodes: " + base::command("rmqha cluster join NODE --to NODE")}};
 }
 
 Findings nodes_even(Facts const& facts)
@@ -53,7 +57,8 @@ Findings nodes_even(Facts const& facts)
              1,
              fmt::format("{} nodes survive {}, the same as {}, and an even split leaves no majority", members,
                          may_fail == 0 ? "no failure" : base::counted(may_fail, "failure"), members - 1),
-             "add a node (rmqha cluster join NODE --to NODE) or remove one (rmqha cluster forget NODE)"}};
+             base::advice("add a node ({}) or remove one ({})", base::command("rmqha cluster join NODE --to NODE"),
+                          base::command("rmqha cluster forget NODE"))}};
 }
 
 Findings partition_ignored(Facts const& facts)
@@ -80,17 +85,18 @@ Findings partition_ignored(Facts const& facts)
         }
     }
     if (!told) {
-        return {skipped(k_code, "not reported over HTTP; read it with rabbitmqctl on a node", k_environment_remedy)};
+        return {skipped(k_code, "not reported over HTTP; read it with rabbitmqctl on a node", environment_remedy())};
     }
     if (ignoring.empty()) {
         return {};
     }
-    std::string remedy = "set cluster_partition_handling = pause_minority in each node's rabbitmq.conf, then restart "
-                         "the nodes one by one";
+    base::Advice remedy = "set cluster_partition_handling = pause_minority in each node's rabbitmq.conf, then restart "
+                          "the nodes one by one";
     if (members != nullptr && *members == 2) { // one is no majority
-        remedy = "add a third node first (rmqha cluster join NODE --to NODE), as each of two nodes would pause when the other "
-                 "fails; then " +
-                 remedy;
+        remedy =
+            base::advice("add a third node first ({}), as each of two nodes would pause when the other fails; then ",
+                         base::command("rmqha cluster join NODE --to NODE")) +
+            remedy;
     }
     return {ignoring.finding(k_code, Severity::critical,
                              "cluster_partition_handling is ignore: both sides of a partition keep working, and "
@@ -104,7 +110,7 @@ Findings memory_limit(Facts const& facts)
     if (facts.environments.empty()) {
         return {skipped(
             k_code, "HTTP reports the limit, but not the machine's memory; read the setting with rabbitmqctl on a node",
-            k_environment_remedy)};
+            environment_remedy())};
     }
     Seen high;
     double highest = 0;
@@ -123,7 +129,8 @@ Findings memory_limit(Facts const& facts)
                                      highest, k_watermark_max),
                          // Else the alarm goes off, and the whole cluster holds publishers back.
                          "set vm_memory_high_watermark.relative = 0.6 in rabbitmq.conf; without a restart, if the node "
-                         "uses less than that: rabbitmqctl set_vm_memory_high_watermark 0.6")};
+                         "uses less than that: " +
+                             base::command("rabbitmqctl set_vm_memory_high_watermark 0.6"))};
 }
 
 Findings disk_limit(Facts const& facts)
@@ -148,11 +155,12 @@ Findings disk_limit(Facts const& facts)
                                     base::format_size(least)),
                         // Else the alarm goes off, and the whole cluster holds publishers back.
                         "if free disk space exceeds the machine's memory, set disk_free_limit.relative = 1.0 in "
-                        "rabbitmq.conf; without a restart: rabbitmqctl set_disk_free_limit mem_relative 1.0"));
+                        "rabbitmq.conf; without a restart: " +
+                            base::command("rabbitmqctl set_disk_free_limit mem_relative 1.0")));
     }
     if (!unknown.empty()) {
         findings.push_back(unknown.finding(k_code, Severity::unknown, "disk metrics not known",
-                                           "see why: rmqha monitor status --explain"));
+                                           "see why: " + base::command("rmqha monitor status --explain")));
     }
     return findings;
 }
@@ -184,7 +192,7 @@ Findings version_ended(Facts const& facts)
     }
     if (!unknown.empty()) {
         findings.push_back(unknown.finding(k_code, Severity::unknown, "its version is not known",
-                                           "see why: rmqha monitor status --explain"));
+                                           "see why: " + base::command("rmqha monitor status --explain")));
     }
     return findings;
 }
@@ -212,7 +220,7 @@ Findings few_cores(Facts const& facts)
     }
     if (!unknown.empty()) {
         findings.push_back(unknown.finding(k_code, Severity::unknown, "number of CPU cores not known",
-                                           "it may be down: rmqha monitor status"));
+                                           "it may be down: " + base::command("rmqha monitor status")));
     }
     return findings;
 }

@@ -1,4 +1,5 @@
 #include "audit/judging.hpp"
+#include "base/advice.hpp"
 #include "base/units.hpp"
 
 #include <fmt/format.h>
@@ -61,9 +62,10 @@ Findings container_host_name(Facts const& facts)
                  {node},
                  1,
                  "its container has no fixed host name: a new container is a new, empty node, even on the same volume",
-                 fmt::format("add \"hostname: {0}\" to its Compose service, or use docker run --hostname {0}; any "
-                             "other name would leave the present data behind",
-                             node.substr(node.find('@') + 1))});
+                 base::advice("add \"hostname: {}\" to its Compose service, or use {}; any other name would leave the "
+                              "present data behind",
+                              node.substr(node.find('@') + 1),
+                              base::command("docker run --hostname {}", node.substr(node.find('@') + 1)))});
         }
     }
     return unless_unknown(std::move(findings), k_code, facts);

@@ -9,7 +9,7 @@ namespace rmqha::audit {
 
 Environment parse_environment(std::string const& text, std::string const& origin)
 {
-    constexpr auto* k_hint = "Give the output of: rabbitmqctl environment --formatter json";
+    base::Advice const k_hint = "Give the output of: " + base::command("rabbitmqctl environment --formatter json");
     auto const refuse = [&](char const* reason) {
         throw base::Error(base::ExitCode::data, origin + ": " + reason, k_hint);
     };

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "audit/rules.hpp"
+#include "base/advice.hpp"
 
 #include <utility>
 
@@ -17,7 +18,7 @@ public:
     std::size_t count() const noexcept { return m_objects.size(); }
 
     /// A finding about them all.
-    Finding finding(std::string code, Severity severity, std::string evidence, std::string remedy) const
+    Finding finding(std::string code, Severity severity, std::string evidence, base::Advice remedy) const
     {
         return {std::move(code), severity, m_objects, count(), std::move(evidence), std::move(remedy)};
     }
@@ -36,17 +37,22 @@ inline constexpr char const* k_statistics_off = "management statistics are disab
 Finding not_told(std::string code, std::string const& what, management::Problem const& problem);
 
 /// That the broker does not tell this at all.
-Finding skipped(std::string code, std::string evidence, std::string remedy = {});
+Finding skipped(std::string code, std::string evidence, base::Advice remedy = {});
 
 std::string policy_label(management::Policy const& policy); ///< `policy "p" in vhost "v"`
 std::string queue_label(management::PolicyQueue const& queue);
-/// "--vhost v name", as commands of rmqha take it.
-std::string queue_words(std::string const& vhost, std::string const& name);
+/// "--vhost v"; nothing for the default vhost.
+std::vector<std::string> vhost_option(std::string const& vhost);
+/// The command that gives the policy this definition, a JSON object, or deletes it if that is empty.
+base::Advice policy_command(management::Policy const& policy, std::string const& definition);
 
 /// Only one policy applies to a queue, so a second one would replace the first, or have no effect.
-inline std::string policy_remedy(std::string const& keys)
+inline base::Advice policy_remedy(std::string const& keys)
 {
-    return "add " + keys + " to the keys of its one policy: rmqha policy set NAME PATTERN KEY=VALUE...; to find that: rmqha policy explain QUEUE";
+    return "add " + keys +
+           base::advice(" to the keys of its one policy: {}; to find that: {}",
+                        base::command("rmqha policy set NAME PATTERN KEY=VALUE..."),
+                        base::command("rmqha policy explain QUEUE"));
 }
 
 /// Whether it is one of rmqha's own services, which stay connected or log in all the time.

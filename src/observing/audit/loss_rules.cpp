@@ -1,4 +1,5 @@
 #include "audit/judging.hpp"
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "management/own_queues.hpp"
 #include "management/site_objects.hpp"
@@ -97,17 +98,18 @@ Findings transient_messages(Facts const& facts)
 Findings stream_segment(Facts const& facts)
 {
     constexpr std::int64_t k_default_segment = 500'000'000; // RabbitMQ's documentation of streams
-    return queues_with(facts, "stream",
-                       {.code = "AUDIT-STREAM-SEGMENT",
-                        .evidence = "max-length-bytes is less than half of the segment size: only whole segments are "
-                                    "removed, so the stream grows far beyond its limit",
-                        .remedy = "declare it anew with a smaller segment size, which a policy cannot change "
-                                  "afterwards: rmqha queue declare NAME --type stream --segment-size SIZE"},
-                       [&](InForce const& stream) {
-                           auto const limit = stream.number("max-length-bytes", std::nullopt);
-                           auto const segment = stream.number("stream-max-segment-size-bytes", k_default_segment);
-                           return limit && segment && *limit < *segment / 2;
-                       });
+    return queues_with(
+        facts, "stream",
+        {.code = "AUDIT-STREAM-SEGMENT",
+         .evidence = "max-length-bytes is less than half of the segment size: only whole segments are "
+                     "removed, so the stream grows far beyond its limit",
+         .remedy = "declare it anew with a smaller segment size, which a policy cannot change afterwards: " +
+                   base::command("rmqha queue declare NAME --type stream --segment-size SIZE")},
+        [&](InForce const& stream) {
+            auto const limit = stream.number("max-length-bytes", std::nullopt);
+            auto const segment = stream.number("stream-max-segment-size-bytes", k_default_segment);
+            return limit && segment && *limit < *segment / 2;
+        });
 }
 
 Findings transient_exchange(Facts const& facts)

@@ -1,5 +1,5 @@
 #include "audit/judging.hpp"
-
+#include "base/advice.hpp"
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "policy/lint.hpp"
@@ -17,24 +17,17 @@ namespace {
 constexpr std::size_t k_nodes_for_two = 3;
 
 /// The command that leaves the policy with this definition, and all else of it as it is; one without keys is deleted.
-std::string command_for(management::Policy const& policy, management::PolicyDefinition const& definition)
+base::Advice command_for(management::Policy const& policy, management::PolicyDefinition const& definition)
 {
-    auto const name = (policy.kind == management::PolicyKind::operator_policy ? "--operator " : "") +
-                      queue_words(policy.vhost, policy.name);
-    if (definition.empty()) {
-        return "rmqha policy delete " + name;
-    }
     using nlohmann::json;
     json keys;
     for (auto const& [key, value] : definition) {
         keys[key] = base::parsed_json<json>(value);
     }
-    return fmt::format("rmqha policy set {} {} --priority {} --apply-to {} --definition {}", name,
-                       health::shell_word(policy.pattern), policy.priority, policy.apply_to,
-                       health::shell_word(base::json_text(keys)));
+    return policy_command(policy, definition.empty() ? "" : base::json_text(keys));
 }
 
-std::string with_two_copies(management::Policy const& policy)
+base::Advice with_two_copies(management::Policy const& policy)
 {
     auto definition = policy.definition;
     definition["ha-mode"] = "\"exactly\"";
@@ -42,14 +35,14 @@ std::string with_two_copies(management::Policy const& policy)
     return command_for(policy, definition);
 }
 
-std::string with_automatic_sync(management::Policy const& policy)
+base::Advice with_automatic_sync(management::Policy const& policy)
 {
     auto definition = policy.definition;
     definition["ha-sync-mode"] = "\"automatic\"";
     return command_for(policy, definition);
 }
 
-std::string without_mirrors(management::Policy const& policy)
+base::Advice without_mirrors(management::Policy const& policy)
 {
     auto definition = policy.definition;
     std::erase_if(definition, [](auto const& entry) { return entry.first.starts_with("ha-"); });
@@ -82,7 +75,7 @@ Findings ha_mode_all(Facts const& facts)
         return {};
     }
     Seen seen;
-    std::string remedy;
+    base::Advice remedy;
     for (auto const& policy : *value_of(facts.policies)) {
         if (policy.ha_mode == "all") {
             seen.add(policy_label(policy));
@@ -109,7 +102,7 @@ Findings ha_sync(Facts const& facts)
     }
     Seen losing;
     Seen stopping;
-    std::string remedy;
+    base::Advice remedy;
     for (auto const& policy : *value_of(facts.policies)) {
         auto const is = [&policy](char const* key, char const* value) {
             auto const found = policy.definition.find(key);
@@ -149,14 +142,13 @@ Findings mirroring_removed(Facts const& facts)
         return {not_told(k_code, "policies", *problem)};
     }
     Seen seen;
-    std::string remedy;
+    base::Advice remedy;
     for (auto const& policy : *value_of(facts.policies)) {
         if (mirrors(policy)) {
             seen.add(policy_label(policy));
             if (remedy.empty()) {
-                remedy =
-                    fmt::format("replace its queues with quorum queues (rmqha queue migrate --all --plan), then: {}",
-                                without_mirrors(policy));
+                remedy = base::advice("replace its queues with quorum queues ({}), then: {}",
+                                      base::command("rmqha queue migrate --all --plan"), without_mirrors(policy));
             }
         }
     }
@@ -192,9 +184,8 @@ Findings policy_keys(Facts const& facts)
              1,
              gap.whole ? fmt::format("has no effect on {}: they do not support {}", where, keys)
                        : fmt::format("{} ignore {}", where, keys),
-             fmt::format(
-                 "give these queues a separate policy without these keys; to see what applies: rmqha policy explain {}",
-                 queue_words(gap.policy.vhost, gap.queues.front()))});
+             "give these queues a separate policy without these keys; to see what applies: " +
+                 base::command("rmqha policy explain {} {name}", vhost_option(gap.policy.vhost), gap.queues.front())});
     }
     return findings;
 }

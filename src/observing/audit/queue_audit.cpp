@@ -1,6 +1,7 @@
 #include "audit/queue_audit.hpp"
 
 #include "audit/judging.hpp"
+#include "base/advice.hpp"
 #include "management/site_objects.hpp"
 #include "policy/lint.hpp"
 
@@ -17,7 +18,7 @@ std::vector<health::Finding> harms_of(health::Queue const& queue, std::string co
     if (management::is_site_queue(queue.name)) {
         return harms;
     }
-    auto const add = [&](std::string const& code, Severity severity, std::string evidence, std::string remedy) {
+    auto const add = [&](std::string const& code, Severity severity, std::string evidence, base::Advice remedy) {
         harms.push_back({code, severity, health::queue_object(queue), std::move(evidence), std::move(remedy), code});
     };
     std::vector<management::PolicyQueue> const alone{{.vhost = queue.vhost,

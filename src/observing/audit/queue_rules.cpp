@@ -1,5 +1,5 @@
 #include "audit/judging.hpp"
-
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "management/own_queues.hpp"
 #include "management/site_objects.hpp"
@@ -97,14 +97,15 @@ Findings quorum_members(Facts const& facts)
         return {queues_not_told(k_code, facts)};
     }
     Seen seen;
-    std::string remedy;
+    base::Advice remedy;
     for (auto const& queue : *facts.snapshot.queues) {
         if (queue.type == "quorum" && !queue.members.empty() && queue.members.size() < k_members_min &&
             !(management::is_site_queue(queue.name) && facts.snapshot.running.size() < k_members_min)) {
             seen.add(health::queue_label(queue));
             if (remedy.empty()) {
-                remedy = std::string(facts.snapshot.running.size() < k_members_min ? "once three nodes are running: " : "") +
-                         "rmqha queue repair --target 3 " + queue_words(queue.vhost, queue.name);
+                remedy =
+                    std::string(facts.snapshot.running.size() < k_members_min ? "once three nodes are running: " : "") +
+                    base::command("rmqha queue repair --target 3 {} {name}", vhost_option(queue.vhost), queue.name);
             }
         }
     }
@@ -132,7 +133,8 @@ Findings not_durable(Facts const& facts)
     }
     return {seen.finding(k_code, Severity::warning,
                          "mirrored, but not durable: queue and messages are lost when its nodes restart",
-                         "replace it with a durable queue, as this cannot be changed; to keep its messages: rmqha queue delete QUEUE --save FILE")};
+                         "replace it with a durable queue, as this cannot be changed; to keep its messages: " +
+                             base::command("rmqha queue delete QUEUE --save FILE"))};
 }
 
 Findings migration_unfinished(Facts const& facts)
@@ -143,14 +145,13 @@ Findings migration_unfinished(Facts const& facts)
         return {queues_not_told(k_code, facts)};
     }
     Seen seen;
-    std::string remedy;
+    base::Advice remedy;
     for (auto const& queue : *facts.snapshot.queues) {
         if (queue.name.ends_with(k_spare)) {
             seen.add(health::queue_label(queue));
             if (remedy.empty()) {
-                remedy =
-                    fmt::format("rmqha queue migrate --in-place {}",
-                                queue_words(queue.vhost, queue.name.substr(0, queue.name.size() - k_spare.size())));
+                remedy = base::command("rmqha queue migrate --in-place {} {name}", vhost_option(queue.vhost),
+                                       queue.name.substr(0, queue.name.size() - k_spare.size()));
             }
         }
     }
@@ -303,7 +304,7 @@ Findings leaders_on_one_node(Facts const& facts)
              fmt::format("leads all {} replicated queues: it does all the work, and if it fails they all elect a new "
                          "leader at once",
                          led),
-             "rmqha queue rebalance"}};
+             base::command("rmqha queue rebalance")}};
 }
 
 } // namespace rmqha::audit

@@ -15,7 +15,7 @@ namespace {
 
 using management::Problem;
 
-std::string remedy_for(Problem const& problem)
+base::Advice remedy_for(Problem const& problem)
 {
     if (problem.reason == k_statistics_off) {
         return "set management_agent.disable_metrics_collector = false in rabbitmq.conf, then restart the nodes one by "
@@ -29,10 +29,11 @@ std::string remedy_for(Problem const& problem)
     case Problem::Kind::credentials:
         return "use an account that has the monitoring tag";
     case Problem::Kind::unreachable:
-        return "rabbitmq-plugins enable rabbitmq_management; if it uses another port: --node HOST:5672,management=PORT";
+        return base::advice("{}; if it uses another port: --node HOST:5672,management=PORT",
+                            base::command("rabbitmq-plugins enable rabbitmq_management"));
     case Problem::Kind::silent:
-        return "check for a hung node, which delays the others: rmqha monitor status; or allow more time with "
-               "--deadline";
+        return base::advice("check for a hung node, which delays the others: {}; or allow more time with --deadline",
+                            base::command("rmqha monitor status"));
     default:
         return {};
     }
@@ -85,7 +86,7 @@ Finding not_told(std::string code, std::string const& what, Problem const& probl
         remedy_for(problem)};
 }
 
-Finding skipped(std::string code, std::string evidence, std::string remedy)
+Finding skipped(std::string code, std::string evidence, base::Advice remedy)
 {
     return {std::move(code), Severity::skipped, {"cluster"}, 1, std::move(evidence), std::move(remedy)};
 }
@@ -101,10 +102,21 @@ std::string queue_label(management::PolicyQueue const& queue)
     return fmt::format("queue \"{}\" in vhost \"{}\"", queue.name, queue.vhost);
 }
 
-std::string queue_words(std::string const& vhost, std::string const& name)
+std::vector<std::string> vhost_option(std::string const& vhost)
 {
-    return fmt::format("{}{}", vhost == "/" ? "" : "--vhost " + health::shell_word(vhost) + " ",
-                       health::shell_word(name));
+    return vhost == "/" ? std::vector<std::string>{} : std::vector<std::string>{"--vhost", vhost};
+}
+
+base::Advice policy_command(management::Policy const& policy, std::string const& definition)
+{
+    auto options = vhost_option(policy.vhost);
+    if (policy.kind == management::PolicyKind::operator_policy) {
+        options.emplace(options.begin(), "--operator");
+    }
+    return definition.empty()
+               ? base::command("rmqha policy delete {} {name}", options, policy.name)
+               : base::command("rmqha policy set {} {name} {name} --priority {} --apply-to {} --definition {}", options,
+                               policy.name, policy.pattern, policy.priority, policy.apply_to, definition);
 }
 
 std::vector<Rule> const& rules()
@@ -165,11 +177,11 @@ std::vector<Rule> rules_without(std::vector<std::string> const& skipped_codes)
     for (auto const& code : skipped_codes) {
         if (std::find(known.begin(), known.end(), code) == known.end()) {
             auto const meant = base::did_you_mean(code, known);
-            throw base::Error(
-                base::ExitCode::usage, fmt::format("--skip: no such rule: \"{}\"", code),
-                meant.empty()
-                    ? "rmqha-monitor(1) lists the codes, as does `rmqha monitor audit --format json` under \"rules\"."
-                    : meant.substr(1));
+            throw base::Error(base::ExitCode::usage, fmt::format("--skip: no such rule: \"{}\"", code),
+                              meant.empty()
+                                  ? base::advice("rmqha-monitor(1) lists the codes, as does `{}` under \"rules\".",
+                                                 base::command("rmqha monitor audit --format json"))
+                                  : meant.substr(1));
         }
         std::erase_if(chosen, [&code](Rule const& rule) { return rule.code == code; });
     }

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "audit/facts.hpp"
-
+#include "base/advice.hpp"
 #include "health/findings.hpp"
 
 #include <functional>
@@ -19,7 +19,7 @@ struct Finding {
     std::vector<std::string> objects; ///< in order; findings_of() keeps at most k_most_named
     std::size_t count = 1;            ///< of all objects
     std::string evidence;
-    std::string remedy; ///< a command where there is one
+    base::Advice remedy; ///< a command where there is one
 };
 
 inline constexpr std::size_t k_most_named = 5;     ///< objects in one finding

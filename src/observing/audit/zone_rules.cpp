@@ -1,4 +1,5 @@
 #include "audit/judging.hpp"
+#include "base/advice.hpp"
 #include "base/units.hpp"
 
 #include <fmt/format.h>
@@ -20,12 +21,12 @@ struct ZoneQueueRule {
     bool replicated; ///< which queues it is about
 };
 
-std::string zone_queue_remedy(zones::QueueSurvival const& queue)
+base::Advice zone_queue_remedy(zones::QueueSurvival const& queue)
 {
     if (queue.type == "classic") {
-        return "replace them by quorum queues: rmqha queue migrate --plan";
+        return "replace them by quorum queues: " + base::command("rmqha queue migrate --plan");
     }
-    return "rmqha queue repair --all" + (queue.vhost == "/" ? "" : " --vhost " + health::shell_word(queue.vhost));
+    return base::command("rmqha queue repair --all {}", vhost_option(queue.vhost));
 }
 
 /// "first bring back rabbit@a; then, if needed: ": a node that is down counts as lost along with each zone.
@@ -42,7 +43,7 @@ Findings zone_queue_findings(Facts const& facts, ZoneQueueRule const& rule)
     auto const first = first_bring_back(facts);
     Findings findings;
     for (auto const& [zone, cluster] : survival.cluster) {
-        std::map<std::string, Seen> lost;    // by remedy
+        std::map<base::Advice, Seen> lost;   // by remedy
         std::map<std::string, Seen> unknown; // by reason
         for (auto const& queue : survival.queues) {
             auto const& outcome = queue.without.at(zone);
@@ -113,7 +114,7 @@ Findings zone_cluster(Facts const& facts)
                                 {"zone " + zone},
                                 1,
                                 "the cluster may not survive its loss: " + outcome.reason,
-                                "rmqha failover can-stop --zone " + health::shell_word(zone)});
+                                base::command("rmqha failover can-stop --zone {}", zone)});
         }
     }
     return findings;
@@ -137,7 +138,7 @@ Findings zone_round_trips(Facts const& facts)
     }
     if (!trips) {
         return {skipped(k_zone_round_trip, "round trips can only be measured on a node's host",
-                        "rmqha monitor audit --runner-kind ssh")};
+                        base::command("rmqha monitor audit --runner-kind ssh"))};
     }
     if (!trips->problem.empty()) {
         return {{k_zone_round_trip,
@@ -158,14 +159,15 @@ Findings zone_round_trips(Facts const& facts)
                 .add(fmt::format("{} to {} ({})", pair.from, pair.to, base::format_duration(*pair.median)));
         }
     }
-    Findings findings{unusable.finding(k_zone_round_trip, Severity::critical,
-                                       "a round trip takes more than 100 ms, too long for one cluster",
-                                       "run a cluster at each site, and make one the standby: rmqha site --help"),
-                      slow.finding(k_zone_round_trip, Severity::warning,
-                                   "a round trip takes 10 ms or more, and confirms may wait for one",
-                                   "test with your load over several days, and do not lower net_ticktime"),
-                      silent.finding(k_zone_round_trip, Severity::unknown,
-                                     "round trip not measured: a node did not answer", "rmqha failover detect")};
+    Findings findings{
+        unusable.finding(k_zone_round_trip, Severity::critical,
+                         "a round trip takes more than 100 ms, too long for one cluster",
+                         "run a cluster at each site, and make one the standby: " + base::command("rmqha site --help")),
+        slow.finding(k_zone_round_trip, Severity::warning,
+                     "a round trip takes 10 ms or more, and confirms may wait for one",
+                     "test with your load over several days, and do not lower net_ticktime"),
+        silent.finding(k_zone_round_trip, Severity::unknown, "round trip not measured: a node did not answer",
+                       base::command("rmqha failover detect"))};
     std::erase_if(findings, [](Finding const& finding) { return finding.count == 0; });
     return findings;
 }

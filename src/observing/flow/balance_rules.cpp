@@ -1,4 +1,5 @@
 // What the balances of queues show. A problem is only what no healthy workload looks like; the rest is a note.
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/balance_text.hpp"
@@ -17,11 +18,10 @@ bool has_problem(std::vector<Problem> const& problems, QueueKey const& queue, st
     return std::ranges::any_of(problems, [&](Problem const& one) { return one.queue == queue && one.code == code; });
 }
 
-std::string target_remedy(QueueKey const& queue)
+base::Advice target_remedy(QueueKey const& queue)
 {
-    return "create or bind the target, or correct dead-letter-exchange and dead-letter-routing-key: "
-           "rmqha policy lint --vhost " +
-           base::shell_word(queue.first);
+    return "create or bind the target, or correct dead-letter-exchange and dead-letter-routing-key: " +
+           base::command("rmqha policy lint --vhost {}", queue.first);
 }
 
 std::optional<Problem> dropped(Queue const& queue, Balance const& balance, Evidence const& evidence)
@@ -73,7 +73,8 @@ std::optional<Problem> refusing(Queue const& queue, Evidence const& evidence)
                    .queue = queue.key,
                    .evidence = fmt::format("full at times: it has refused at least {} in the last minute",
                                            base::counted(recent->refused, "message")),
-                   .remedy = "add consumers, or raise the limit; for details: " + queue_command("why", queue.key),
+                   .remedy =
+                       "add consumers, or raise the limit; for details: " + queue_command("rmqha queue why", queue.key),
                    .brief = "the queue is full at times"};
 }
 
@@ -134,7 +135,8 @@ std::optional<Problem> failing_consumers(Queue const& queue, Evidence const& evi
                    .queue = queue.key,
                    .evidence = fmt::format("{} deliveries in {}, and no acknowledgement; {}",
                                            base::format_count(failed->count), span_text(failed->span), fate),
-                   .remedy = fmt::format("read the consumers' logs; if they lose their connection: {}", k_read_the_log),
+                   .remedy =
+                       base::advice("read the consumers' logs; if they lose their connection: {}", read_the_log()),
                    .symptoms = {"QUEUE-BACKLOG", "QUEUE-NO-CONSUMER", k_queue_full, k_message_old}};
 }
 

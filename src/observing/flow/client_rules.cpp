@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/codes.hpp"
@@ -20,13 +21,14 @@ void add_login_problems(Evidence const& evidence, std::vector<Problem>& out)
         }
     }
     if (failures >= k_least_failures || evidence.facts.are_logins_failing) {
-        out.push_back({.code = k_logins_failing,
-                       .subject = "clients",
-                       .evidence = failures < k_least_failures
-                                       ? "logins are failing now, and connections have been refused for the last minute"
-                                       : fmt::format("{} failed in the last {}", base::counted(failures, "login"),
-                                                     span_text(longest)),
-                       .remedy = "the logs name the users and hosts: rmqha failover diagnose --since 1h"});
+        out.push_back(
+            {.code = k_logins_failing,
+             .subject = "clients",
+             .evidence =
+                 failures < k_least_failures
+                     ? "logins are failing now, and connections have been refused for the last minute"
+                     : fmt::format("{} failed in the last {}", base::counted(failures, "login"), span_text(longest)),
+             .remedy = "the logs name the users and hosts: " + base::command("rmqha failover diagnose --since 1h")});
     }
 }
 
@@ -48,12 +50,10 @@ void add_usage_problems(Evidence const& evidence, std::vector<Problem>& out)
         out.push_back({.code = k_limit_reached,
                        .subject = subject,
                        .evidence = text,
-                       .remedy = fmt::format("look for a leak, or raise the limit: rmqha {} list {} {}",
-                                             things == "queues" ? "queue" : "client",
-                                             limit.is_of_user     ? "--of-user"
-                                             : things == "queues" ? "--vhost"
-                                                                  : "--only-vhost",
-                                             base::shell_word(limit.owner)),
+                       .remedy = "look for a leak, or raise the limit: " +
+                                 (things == "queues" ? base::command("rmqha queue list --vhost {}", limit.owner)
+                                  : limit.is_of_user ? base::command("rmqha client list --of-user {}", limit.owner)
+                                                     : base::command("rmqha client list --only-vhost {}", limit.owner)),
                        .vhost = limit.is_of_user ? "" : limit.owner});
     }
 }

@@ -1,5 +1,6 @@
 #include "flow/clients.hpp"
 
+#include "base/advice.hpp"
 #include "base/encoding.hpp"
 #include "base/not_found.hpp"
 #include "base/spelling.hpp"
@@ -51,9 +52,10 @@ std::set<std::string> connections_called(std::string const& name, std::vector<Cl
                           fmt::format(R"(Give the full name, such as "{}".)", *by_address.begin()));
     }
     if (by_address.empty() && by_given_name.empty()) {
-        throw base::NotFound(base::ExitCode::no, fmt::format(R"(no connection "{}")", name),
-                             "It may have been closed already. See `rmqha client list`." +
-                                 base::did_you_mean(name, known));
+        throw base::NotFound(
+            base::ExitCode::no, fmt::format(R"(no connection "{}")", name),
+            base::advice("It may have been closed already. See `{}`.", base::command("rmqha client list")) +
+                base::did_you_mean(name, known));
     }
     return by_address.empty() ? by_given_name : by_address;
 }

@@ -251,7 +251,7 @@ private:
         if (!is_needed && m_totals->channels > k_few_channels) {
             m_rounds.add_gap({Gap::Kind::unsupported, Fact::publishers,
                               "publishers not listed: the cluster has too many channels, and no unroutable messages",
-                              "rmqha client list"});
+                              base::command("rmqha client list")});
             return;
         }
         if (m_totals->channels > k_most_listed_channels) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "flow/diagnosis.hpp"
 #include "flow/links.hpp"
 
@@ -55,7 +56,7 @@ struct Gap {
     Kind kind = Kind::failed;
     codes::Fact fact = codes::Fact::flow;
     std::string reason{};
-    std::string remedy{};
+    base::Advice remedy{};
 };
 
 struct Report {

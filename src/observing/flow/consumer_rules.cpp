@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/diagnosis.hpp"
@@ -270,7 +271,7 @@ private:
         return names;
     }
 
-    std::string poison_remedy() const
+    base::Advice poison_remedy() const
     {
         auto const& [vhost, name] = m_queue.key;
         if (topology::owner_of({.name = name}) == topology::Owner::federation ||
@@ -283,9 +284,10 @@ private:
                    "the shovel or link, as that can delete this queue";
         }
         QueueKey const parked{vhost, name + ".parked"};
-        return fmt::format("stop its consumers, and set the message at the head aside: {}; {}",
-                           queue_command("declare", parked),
-                           queue_command("move", m_queue.key, "--count 1", parked.second));
+        return base::advice("stop its consumers, and set the message at the head aside: {}; {}",
+                            queue_command("rmqha queue declare", parked),
+                            base::command("rmqha queue move --vhost {} {name} {name} --count 1", m_queue.key.first,
+                                          m_queue.key.second, parked.second));
     }
 
     Queue const& m_queue;

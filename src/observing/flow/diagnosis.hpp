@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "flow/codes.hpp"
 #include "flow/facts.hpp"
 #include "flow/history.hpp"
@@ -14,7 +15,7 @@ struct Problem {
     std::optional<QueueKey> queue{};
     std::string subject{}; ///< what it is about, if that is no queue
     std::string evidence{};
-    std::string remedy{};
+    base::Advice remedy{};
     std::string cause{};                    ///< equal for problems with one cause; empty: its own
     std::vector<std::string> connections{}; ///< that it names
     std::vector<std::string> symptoms{};    ///< codes of the findings about its queue that it explains

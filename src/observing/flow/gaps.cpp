@@ -1,5 +1,6 @@
 #include "flow/gaps.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "flow/phrases.hpp"
 
@@ -41,7 +42,8 @@ void add_unseen(Evidence const& evidence, Cluster const& cluster, Request const&
             undated.push_back(listed->name);
         }
     }
-    auto const add = [&](Fact fact, std::vector<std::string> const& queues, char const* reason, char const* remedy) {
+    auto const add = [&](Fact fact, std::vector<std::string> const& queues, char const* reason,
+                         base::Advice const& remedy) {
         if (!queues.empty()) {
             auto const more = queues.size() > 1 ? fmt::format(" and {} more", queues.size() - 1) : "";
             gaps.push_back({Gap::Kind::unsupported, fact,

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/diagnosis.hpp"
@@ -35,11 +36,11 @@ std::optional<Problem> full_queue(Queue const& queue, Limits const& limits, Fact
                    .critical = refuses && arriving > 0 && leaving == 0,
                    .queue = queue.key,
                    .evidence = state + (facts.has_statistics ? rates : ""),
-                   .remedy = fmt::format("{}, or raise the limit; for details: {}",
-                                         unconsumed     ? "start its consumers"
-                                         : leaving == 0 ? "check its consumers"
-                                                        : "add consumers",
-                                         queue_command("why", queue.key)),
+                   .remedy = base::advice("{}, or raise the limit; for details: {}",
+                                          unconsumed     ? "start its consumers"
+                                          : leaving == 0 ? "check its consumers"
+                                                         : "add consumers",
+                                          queue_command("rmqha queue why", queue.key)),
                    .symptoms = {"QUEUE-BACKLOG", "QUEUE-NO-CONSUMER", k_message_old},
                    .brief = "the queue is " + state};
 }
@@ -53,7 +54,7 @@ std::optional<Problem> old_message(Queue const& queue, Limits const& limits, Tim
                    .queue = queue.key,
                    .evidence = fmt::format("the message at its head has a timestamp of {} ago (message_age_max {})",
                                            span_text(now - *queue.head_timestamp), span_text(*limits.message_age_max)),
-                   .remedy = queue_command("why", queue.key)};
+                   .remedy = queue_command("rmqha queue why", queue.key)};
 }
 
 std::optional<Problem> dropped_messages(Evidence const& evidence)
@@ -73,7 +74,8 @@ std::optional<Problem> dropped_messages(Evidence const& evidence)
                                             base::counted(drops.count, "message"),
                                             span_text(evidence.facts.time - drops.since)),
                     .remedy = "set a dead-letter exchange by policy, and check the log of the consumer that requeues; "
-                              "to list the queues without one: rmqha monitor audit"};
+                              "to list the queues without one: " +
+                              base::command("rmqha monitor audit")};
     if (suspects.size() == 1) {
         problem.queue = suspects.front();
     } else if (!suspects.empty()) {
@@ -114,9 +116,9 @@ void add_limit_problems(Evidence const& evidence, std::vector<Problem>& out)
                  .queue = key,
                  .evidence = fmt::format("its {} will be dropped on expiry: dead letters go to {}",
                                          base::counted(evidence.facts.unconsumed.at(key), "message"), wait.dead_end),
-                 .remedy = "create or bind the target, or correct dead-letter-exchange and "
-                           "dead-letter-routing-key; to see which policy sets them: rmqha policy lint --vhost " +
-                           base::shell_word(key.first)});
+                 .remedy = "create or bind the target, or correct dead-letter-exchange and dead-letter-routing-key; to "
+                           "see which policy sets them: " +
+                           base::command("rmqha policy lint --vhost {}", key.first)});
         } else if (wait.expires_too_soon) {
             out.push_back({.code = k_messages_dropped,
                            .queue = key,
@@ -124,7 +126,7 @@ void add_limit_problems(Evidence const& evidence, std::vector<Problem>& out)
                                                    "whose expires is not longer than its message-ttl",
                                                    base::counted(evidence.facts.unconsumed.at(key), "message")),
                            .remedy = "raise expires, or keep the policy that sets it off this queue: " +
-                                     queue_command("status", key)});
+                                     queue_command("rmqha queue status", key)});
         }
     }
     auto const add = [&](std::optional<Problem> problem) {

@@ -1,5 +1,6 @@
 #include "flow/link_backlog.hpp"
 
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "config/settings.hpp"
 #include "flow/links.hpp"
@@ -69,7 +70,8 @@ public:
                      .key = "links",
                      .text = fmt::format(R"(it stays bound to exchange "{}", and grows without shovel "{}")", exchange,
                                          name),
-                     .remedy = "Delete it with `rmqha queue delete`, unless another shovel will take its messages.",
+                     .remedy = base::advice("Delete it with `{}`, unless another shovel will take its messages.",
+                                            base::command("rmqha queue delete")),
                      .vhost = source.value_or(m_vhost)});
             }
             return;

@@ -1,5 +1,6 @@
 #include "flow/link_collector.hpp"
 
+#include "base/advice.hpp"
 #include "flow/answers.hpp"
 #include "flow/links.hpp"
 #include "flow/missing_links.hpp"
@@ -51,7 +52,7 @@ void LinkCollector::ask_for_shovel_plugin()
             if (has_shovel_plugin(result)) {
                 m_rounds.add_gap({Gap::Kind::unsupported, codes::Fact::links,
                                   "shovels not known: their plugin runs without its management plugin",
-                                  "rabbitmq-plugins enable rabbitmq_shovel_management"});
+                                  base::command("rabbitmq-plugins enable rabbitmq_shovel_management")});
             }
         });
     }

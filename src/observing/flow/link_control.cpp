@@ -41,7 +41,7 @@ std::vector<Link> get_links(session::Management& api, Link::Kind kind)
     auto const* const plugin = of_shovels ? "rabbitmq_shovel_management" : "rabbitmq_federation_management";
     if (is_absent(result)) {
         throw base::Error(base::ExitCode::config, fmt::format("the plugin {} is not enabled", plugin),
-                          fmt::format("Run on each node: rabbitmq-plugins enable {}", plugin));
+                          "Run on each node: " + base::command("rabbitmq-plugins enable {}", plugin));
     }
     return api.value(of_shovels ? read_shovels(result, {}) : read_federation_links(result), "shovels and links");
 }
@@ -51,8 +51,9 @@ std::string get_ack_mode(session::Management& api, Link const& owner)
     bool const is_shovel = owner.kind == Link::Kind::shovel;
     auto const parameter = api.find_json(parameter_path(owner), owner_label(owner));
     if (parameter.is_null()) {
-        throw base::Error(base::ExitCode::no, owner_label(owner) + ": not found",
-                          fmt::format("See `rmqha setup list {}`.", is_shovel ? "shovels" : "upstreams"));
+        throw base::Error(
+            base::ExitCode::no, owner_label(owner) + ": not found",
+            base::advice("See `{}`.", base::command("rmqha setup list {}", is_shovel ? "shovels" : "upstreams")));
     }
     auto const mode = management::text(management::object_in(parameter, "value"), "ack-mode");
     return mode.empty() ? "on-confirm" : mode;
@@ -63,10 +64,12 @@ std::vector<Link> get_links_to_restart(session::Management& api, Link const& own
     auto links = get_links(api, owner.kind);
     std::erase_if(links, [&](Link const& one) { return one.vhost != owner.vhost || one.name != owner.name; });
     if (links.empty()) {
-        throw base::Error(base::ExitCode::no, owner_label(owner) + ": nothing to restart",
-                          owner.kind == Link::Kind::shovel
-                              ? "No node runs it. `rmqha failover diagnose` may show why."
-                              : "No policy federates an exchange or queue from it. See `rmqha policy list`.");
+        throw base::Error(
+            base::ExitCode::no, owner_label(owner) + ": nothing to restart",
+            owner.kind == Link::Kind::shovel
+                ? base::advice("No node runs it. `{}` may show why.", base::command("rmqha failover diagnose"))
+                : base::advice("No policy federates an exchange or queue from it. See `{}`.",
+                               base::command("rmqha policy list")));
     }
     return links;
 }
@@ -117,7 +120,7 @@ std::vector<Link> restart_links(session::Session& session, session::Management& 
     if (!unchanged.empty()) {
         throw base::Error(base::ExitCode::no,
                           link_label(unchanged.front()) + ": the broker accepted the request, but did not restart it",
-                          "`rmqha failover diagnose` may show why.");
+                          base::advice("`{}` may show why.", base::command("rmqha failover diagnose")));
     }
     return links;
 }

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/diagnosis.hpp"
@@ -53,17 +54,15 @@ Problem upstream_problem(std::vector<Link const*> const& links)
 {
     auto const& first = *links.front();
     auto const more = links.size() > 1 ? fmt::format("; so are {}", base::counted(links.size() - 1, "more link")) : "";
-    auto const list =
-        fmt::format("rmqha setup list {} --vhost {}", first.kind == Link::Kind::shovel ? "shovels" : "upstreams",
-                    base::shell_word(first.vhost));
+    auto const list = base::command("rmqha setup list {} --vhost {}",
+                                    first.kind == Link::Kind::shovel ? "shovels" : "upstreams", first.vhost);
     auto state = status_text(first);
     auto remedy =
         "check that the upstream's URI can be reached and accepts its login; the link reconnects by itself: " + list;
     if (first.state == Link::State::missing && !first.error.empty()) {
         state = "is missing: " + first.error;
-        remedy = "raise the priority of the federation policy, or apply the other one to queues only: rmqha policy "
-                 "list --vhost " +
-                 base::shell_word(first.vhost);
+        remedy = "raise the priority of the federation policy, or apply the other one to queues only: " +
+                 base::command("rmqha policy list --vhost {}", first.vhost);
     } else if (first.state == Link::State::missing) {
         state = "is missing, though a policy federates it";
         remedy = "define the upstream that the policy names, or correct the policy: " + list;
@@ -95,7 +94,7 @@ void add_abandoned_upstream_queues(Facts const& facts, std::vector<Problem>& out
                                                    base::counted(messages, "message")),
                            .remedy = "check the links of the downstream cluster, which the queue's name shows; if "
                                      "that federation has ended: " +
-                                     queue_command("delete", key),
+                                     queue_command("rmqha queue delete", key),
                            .symptoms = {"QUEUE-BACKLOG", "QUEUE-NO-CONSUMER", k_queue_full, k_message_old}});
         }
     }

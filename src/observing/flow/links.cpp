@@ -193,14 +193,13 @@ std::string link_label(Link const& link)
                           : owner_label(link);
 }
 
-std::string restart_command(Link const& link)
+base::Advice restart_command(Link const& link)
 {
     if (link.vhost.empty()) {
         return "restart its node, as it is a static shovel";
     }
-    return fmt::format("rmqha setup restart --vhost {} {} {}{}", base::shell_word(link.vhost),
-                       link.kind == Link::Kind::shovel ? "shovel" : "upstream", link.name.starts_with('-') ? "-- " : "",
-                       base::shell_word(link.name));
+    return base::command("rmqha setup restart --vhost {} {} {name}", link.vhost,
+                         link.kind == Link::Kind::shovel ? "shovel" : "upstream", link.name);
 }
 
 std::string state_word(Link const& link)

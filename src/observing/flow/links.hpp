@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "config/node.hpp"
 #include "flow/facts.hpp"
 #include "management/answer.hpp"
@@ -52,7 +53,7 @@ std::string link_label(Link const& link);
 /// "running", "blocked", "not running", or the broker's word for another state.
 std::string state_word(Link const& link);
 /// The command that restarts it.
-std::string restart_command(Link const& link);
+base::Advice restart_command(Link const& link);
 
 /// The link that this connection belongs to, as far as its name shows: only kind, vhost and name are set.
 std::optional<Link> link_of(Connection const& connection);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <cmath>
+#include <ranges>
 
 namespace rmqha::flow {
 
@@ -31,23 +32,17 @@ std::string connections_text(std::vector<std::string> const& names, Facts const&
     return names.size() > 1 ? fmt::format("{} and {} more", text, names.size() - 1) : text;
 }
 
-std::string close_command(std::vector<std::string> const& names)
+base::Advice close_command(std::vector<std::string> const& names)
 {
-    std::string command = "rmqha client close";
-    for (auto const& name : names) {
-        command += " " + base::shell_word(client_address(name));
-    }
-    return command;
+    return base::command("rmqha client close {}",
+                         names | std::views::transform(client_address) | std::ranges::to<std::vector>());
 }
 
-std::string queue_command(std::string_view verb, QueueKey const& queue, std::string const& options,
-                          std::string const& second_queue)
+base::Advice queue_command(std::string_view pattern, QueueKey const& queue)
 {
-    auto const names =
-        base::shell_word(queue.second) + (second_queue.empty() ? "" : " " + base::shell_word(second_queue));
-    auto const more = options.empty() ? "" : " " + options;
-    return fmt::format("rmqha queue {} --vhost {}{}", verb, base::shell_word(queue.first),
-                       queue.second.starts_with('-') ? more + " -- " + names : " " + names + more);
+    auto const options = std::min(pattern.find(" --"), pattern.size());
+    return base::command(fmt::format("{} --vhost {{}} {{name}}{}", pattern.substr(0, options), pattern.substr(options)),
+                         queue.first, queue.second);
 }
 
 std::string rate_text(double per_second)
@@ -65,12 +60,12 @@ std::string span_text(Time::duration span)
     return seconds < std::chrono::minutes(1) ? fmt::format("{}s", seconds.count()) : base::format_duration(seconds);
 }
 
-std::string head_remedy(QueueKey const& queue)
+base::Advice head_remedy(QueueKey const& queue)
 {
-    return fmt::format(
-        "messages expire only at the head of a queue, so a long expiration holds back all behind it; to "
-        "see that of the first: rmqha consume --vhost {} --peek --count 1 --format '{{expiration}}' {}{}",
-        base::shell_word(queue.first), queue.second.starts_with('-') ? "-- " : "", base::shell_word(queue.second));
+    return "messages expire only at the head of a queue, so a long expiration holds back all behind it; to see that of "
+           "the first: " +
+           base::command("rmqha consume --vhost {} --peek --count 1 --format '{expiration}' {name}", queue.first,
+                         queue.second);
 }
 
 } // namespace rmqha::flow

@@ -1,12 +1,16 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "flow/facts.hpp"
 
 /// Parts of evidence and remedies. Pure.
 namespace rmqha::flow {
 
 /// Only the log shows why the broker has refused a client, or closed a channel.
-inline constexpr char const* k_read_the_log = "rmqha failover diagnose --since 10m";
+inline base::Advice read_the_log()
+{
+    return base::command("rmqha failover diagnose --since 10m");
+}
 
 /// The client's end of a connection, "10.0.0.5:41234"; the whole name where that has no such part.
 std::string client_address(std::string const& connection);
@@ -18,11 +22,10 @@ std::string connection_text(Connection const& connection);
 std::string connections_text(std::vector<std::string> const& names, Facts const& facts);
 
 /// `rmqha client close` for these connections.
-std::string close_command(std::vector<std::string> const& names);
+base::Advice close_command(std::vector<std::string> const& names);
 
-/// "rmqha queue why --vhost / orders". `options` come last, unless a name looks like an option too.
-std::string queue_command(std::string_view verb, QueueKey const& queue, std::string const& options = {},
-                          std::string const& second_queue = {});
+/// A subcommand of `queue` and its options, with the vhost and the name of this queue between them.
+base::Advice queue_command(std::string_view pattern, QueueKey const& queue);
 
 /// "0.4/s", "1,200/s"
 std::string rate_text(double per_second);
@@ -31,6 +34,6 @@ std::string rate_text(double per_second);
 std::string span_text(Time::duration span);
 
 /// What to do about messages that wait in a delay queue without a TTL of its own.
-std::string head_remedy(QueueKey const& queue);
+base::Advice head_remedy(QueueKey const& queue);
 
 } // namespace rmqha::flow

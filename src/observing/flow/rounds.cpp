@@ -1,5 +1,6 @@
 #include "flow/rounds.hpp"
 
+#include "base/advice.hpp"
 #include "management/batches.hpp"
 
 #include <fmt/format.h>
@@ -29,7 +30,7 @@ void Rounds::add_unknown(management::Problem const& problem, codes::Fact fact, s
     if (m_unknown.insert(what).second) {
         add_gap({lasting ? Gap::Kind::unsupported : Gap::Kind::failed, fact,
                  fmt::format("{} not known: {}", what, problem.reason),
-                 absent && !plugin.empty() ? "rabbitmq-plugins enable " + plugin : ""});
+                 absent && !plugin.empty() ? base::command("rabbitmq-plugins enable {}", plugin) : ""});
     }
 }
 

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/diagnosis.hpp"
@@ -96,9 +97,8 @@ std::optional<Problem> unroutable(Channel const& channel, Evidence const& eviden
                         link && link->kind == Link::Kind::shovel ? fmt::format(R"(shovel "{}")", link->name)
                                                                  : connection_text(connection),
                         rate_text(dropped.rate), where),
-        .remedy = "restore the missing binding or queue, or correct the routing key: "
-                  "rmqha setup list bindings --vhost " +
-                  base::shell_word(channel.vhost),
+        .remedy = "restore the missing binding or queue, or correct the routing key: " +
+                  base::command("rmqha setup list bindings --vhost {}", channel.vhost),
         .connections = {channel.connection},
         .vhost = channel.vhost};
 }

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "flow/behaviors.hpp"
 #include "flow/collect.hpp"
@@ -16,8 +17,11 @@
 namespace rmqha::health {
 namespace {
 
-constexpr auto* k_take_dead_letters =
-    "check that the dead-letter target exists, is up and is not full; to find missing ones: rmqha policy lint";
+base::Advice take_dead_letters()
+{
+    return "check that the dead-letter target exists, is up and is not full; to find missing ones: " +
+           base::command("rmqha policy lint");
+}
 
 /// Null when it holds none back, or that is not known.
 management::DeadLetters const* dead_letters_of(Queue const& queue)
@@ -52,7 +56,7 @@ std::optional<Finding> dead_letters(Queue const& queue)
                    .evidence = fmt::format("{} not accepted by the target: the queue is {} ({})",
                                            base::counted(letters.messages, "dead letter"),
                                            full ? "full and rejects publishers" : "more than half full", limit),
-                   .remedy = k_take_dead_letters,
+                   .remedy = take_dead_letters(),
                    .cause = k_dead_letters};
 }
 
@@ -81,14 +85,13 @@ std::optional<Finding> backlog(Queue const& queue, flow::Limits const& limits)
         parts += ", " + base::counted(dead, "dead letter");
     }
     auto remedy = "add consumers, or raise queue_backlog_max if this is expected; for the cause: " +
-                  flow::queue_command("why", {queue.vhost, queue.name});
+                  flow::queue_command("rmqha queue why", {queue.vhost, queue.name});
     bool const is_withheld = std::max(dead, held) > ready;
     if (dead > std::max(ready, held)) {
-        remedy = k_take_dead_letters;
+        remedy = take_dead_letters();
     } else if (held > ready) {
-        remedy = "find the consumers that hold these messages unacknowledged (adding consumers would not help): "
-                 "rmqha client list --vhost " +
-                 shell_word(queue.vhost) + " --queue " + shell_word(queue.name);
+        remedy = "find the consumers that hold these messages unacknowledged (adding consumers would not help): " +
+                 base::command("rmqha client list --vhost {} --queue {}", queue.vhost, queue.name);
     }
     return Finding{.code = "QUEUE-BACKLOG",
                    .severity = broken->severity,
@@ -126,55 +129,50 @@ std::string trend_text(flow::Backlog const& backlog)
     }
 }
 
-std::vector<base::Advice> unconsumed_advice(flow::QueueKey const& queue, flow::Backlog const& backlog,
-                                            std::string const& dead_letters_of)
+base::Advice unconsumed_advice(flow::QueueKey const& queue, flow::Backlog const& backlog,
+                               std::string const& dead_letters_of)
 {
-    auto const with_queue = [&](std::string text, std::vector<std::string> command) {
-        command.insert(command.end(), {"--vhost", queue.first});
-        return base::Advice{std::move(text), std::move(command), {queue.second}};
-    };
     if (constexpr auto k_spare = management::k_spare_suffix; queue.second.ends_with(k_spare)) {
-        return {{"it holds the messages of a queue that is being migrated; if that was interrupted, finish it",
-                 {"queue", "migrate", "--in-place", "--vhost", queue.first},
-                 {queue.second.substr(0, queue.second.size() - k_spare.size())}}};
+        return "it holds the messages of a queue that is being migrated; if that was interrupted, finish it: " +
+               base::command("rmqha queue migrate --in-place --vhost {} {name}", queue.first,
+                             queue.second.substr(0, queue.second.size() - k_spare.size()));
     }
-    std::vector<std::string> const read_the_log{"failover", "diagnose", "--since", "10m"};
+    auto const inspect = flow::queue_command("rmqha queue inspect", queue);
     if (backlog.redelivered > 0) {
-        return {{"its consumers take messages and leave without acknowledging them; read their logs, and the broker's",
-                 read_the_log},
-                with_queue("to see whether one message makes them fail", {"queue", "inspect"})};
+        return base::advice("its consumers take messages and leave without acknowledging them; read their logs, and "
+                            "the broker's: {}; to see whether one message makes them fail: {}",
+                            flow::read_the_log(), inspect);
     }
     switch (backlog.role) {
     case flow::Role::dead_letters:
     case flow::Role::errors:
-        return {
-            with_queue(dead_letters_of.empty()
-                           ? "see why these messages failed"
-                           : fmt::format(R"(it gets the dead letters of "{}"; see why they failed)", dead_letters_of),
-                       {"queue", "inspect"}),
-            with_queue("then send them back", {"queue", "retry"})};
+        return base::advice(
+            "{}: {}; then send them back: {}",
+            dead_letters_of.empty()
+                ? "see why these messages failed"
+                : fmt::format(R"(it gets the dead letters of "{}"; see why they failed)", dead_letters_of),
+            inspect, flow::queue_command("rmqha queue retry", queue));
     case flow::Role::buffer:
-        return {{"nobody has consumed it since its node started, and it drops its oldest messages; start its "
-                 "consumers, or if it needs none, set needs_consumers = false for it"}};
+        return "nobody has consumed it since its node started, and it drops its oldest messages; start its "
+               "consumers, or if it needs none, set needs_consumers = false for it";
     case flow::Role::batch:
-        return {{"it is emptied in batches; check that this job still runs"}};
+        return "it is emptied in batches; check that this job still runs";
     case flow::Role::abandoned:
-        return {with_queue("nobody has consumed it since its node started; start its consumers, or if it is no longer "
-                           "needed",
-                           {"queue", "delete", "--save", "FILE"})};
+        return "nobody has consumed it since its node started; start its consumers, or if it is no longer needed: " +
+               base::command("rmqha queue delete --save FILE --vhost {} {name}", queue.first, queue.second);
     case flow::Role::work:
         break;
     }
-    return {{"start its consumers; if they are running, the broker may have refused them", read_the_log}};
+    return "start its consumers; if they are running, the broker may have refused them: " + flow::read_the_log();
 }
 
-std::string unconsumed_remedy(flow::QueueKey const& queue, flow::Backlog const& backlog, Snapshot const& snapshot)
+base::Advice unconsumed_remedy(flow::QueueKey const& queue, flow::Backlog const& backlog, Snapshot const& snapshot)
 {
     auto const wait = snapshot.flow ? snapshot.flow->facts.wait_of(queue) : flow::Wait{};
     if (wait.may_delay && backlog.trend != flow::Trend::deserted) {
         return (wait.delays ? "" : "start its consumers, unless it is a delay queue: ") + flow::head_remedy(queue);
     }
-    return base::remedy_of(unconsumed_advice(queue, backlog, wait.dead_letters_of), snapshot.reach);
+    return unconsumed_advice(queue, backlog, wait.dead_letters_of);
 }
 
 flow::Backlog sampled_backlog(Queue const& queue, Snapshot const& snapshot)

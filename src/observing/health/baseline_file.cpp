@@ -1,5 +1,6 @@
 #include "health/baseline_file.hpp"
 
+#include "base/advice.hpp"
 #include "base/file.hpp"
 #include "config/document.hpp"
 #include "policy/toml_text.hpp"
@@ -155,7 +156,7 @@ std::string known_queue_text(QueueName const& name, KnownQueue const& entry)
 Baseline parse_baseline(std::string const& text, std::string const& path)
 {
     auto const root = config::object_in_file(
-        text, path, {.made_by = "rmqha monitor check --write-baseline", .example = "version = 1"});
+        text, path, {.made_by = base::command("rmqha monitor check --write-baseline"), .example = "version = 1"});
     auto lines = config::entry_lines(text, path);
     std::vector<std::string> const top_keys{"version", "queues", "consumed", "audit"};
     auto const stray = std::ranges::find_if(

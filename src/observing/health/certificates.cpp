@@ -54,7 +54,7 @@ void add_certificate_gaps(Snapshot& snapshot)
                 gaps.push_back(skipped_gap_of(codes::Fact::certificates, node.object(),
                                               fmt::format("the certificate of {} on port {}: {}", one.protocol,
                                                           one.question.port, one.why_unknown),
-                                              "rmqha cluster tls check"));
+                                              base::command("rmqha cluster tls check")));
             }
         }
     }
@@ -127,9 +127,10 @@ std::vector<CertificateFault> faults_of(TlsListener const& listener, std::chrono
     return faults;
 }
 
-std::string with_reload(std::string const& remedy, std::string const& node)
+base::Advice with_reload(base::Advice const& remedy, std::string const& node)
 {
-    return fmt::format("{}; then reload it: rabbitmqctl -n {} eval 'ssl:clear_pem_cache().'", remedy, node);
+    return base::advice("{}; then reload it: {}", remedy,
+                        base::command("rabbitmqctl -n {} eval 'ssl:clear_pem_cache().'", node));
 }
 
 std::vector<TlsListener> own_listeners(config::Node const& node, base::TlsOptions const& tls)

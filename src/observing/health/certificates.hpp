@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "config/node.hpp"
 #include "health/snapshot.hpp"
 
@@ -25,14 +26,14 @@ void meet(std::vector<TlsListener*> const& listeners, base::TimePoint deadline, 
 /// Why clients turn away from a listener.
 struct CertificateFault {
     std::string text; ///< "is for other host names"
-    std::string remedy;
+    base::Advice remedy;
     bool is_expiry = false;
 };
 /// The worst first. Name and authority are judged only if the question has authorities. Pure.
 std::vector<CertificateFault> faults_of(TlsListener const& listener, std::chrono::system_clock::time_point now);
 
 /// "...; then reload it: rabbitmqctl ...". Pure.
-std::string with_reload(std::string const& remedy, std::string const& node);
+base::Advice with_reload(base::Advice const& remedy, std::string const& node);
 
 /// The listeners that rmqha itself is configured to use at this node; none without TLS. Pure.
 std::vector<TlsListener> own_listeners(config::Node const& node, base::TlsOptions const& tls);

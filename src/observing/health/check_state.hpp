@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "flow/history.hpp"
 #include "health/findings.hpp"
 #include "health/out_of_sight.hpp"
@@ -22,7 +23,7 @@ struct SeenProblem {
     std::chrono::system_clock::time_point since{};
     Severity severity = Severity::ok; ///< as it counted in the last run; ok: it did not count
     std::string evidence;
-    std::string remedy;
+    base::Advice remedy;
     std::string cause{};                          ///< empty in files of older versions
     std::chrono::system_clock::time_point seen{}; ///< last; the epoch in files of older versions
     std::string cluster{};                        ///< as it was called when the problem began to count

@@ -69,7 +69,7 @@ void add_uncounted_queues(Snapshot const& snapshot, std::set<std::string> const&
         out.push_back({unknown.front(), Severity::unknown, "queues",
                        fmt::format("message count of {} not known: the node is down",
                                    base::counted(static_cast<std::uint64_t>(count), "queue")),
-                       "rmqha queue list --at-risk", unknown.front()});
+                       base::command("rmqha queue list --at-risk"), unknown.front()});
         out.back().also = unknown;
         out.back().partial = true; // what was found of other queues is over when it is no more
     }
@@ -80,12 +80,12 @@ void add_score(Score const& score, int score_min, std::vector<Finding>& out)
     if (score.value < score_min) {
         out.push_back({k_score_low, Severity::critical, "cluster",
                        fmt::format("score {} of 100 (cluster_health_min {})", score.value, score_min),
-                       "rmqha monitor status --explain", "score", static_cast<double>(score.value),
+                       base::command("rmqha monitor status --explain"), "score", static_cast<double>(score.value),
                        static_cast<double>(score_min), "points"});
     } else if (score.partial && state_of(out) != Severity::unknown) {
         out.push_back({k_score_low, Severity::unknown, "cluster",
                        fmt::format("score {} of 100, but not everything could be checked", score.value),
-                       "rmqha monitor status --explain", "score"});
+                       base::command("rmqha monitor status --explain"), "score"});
     }
 }
 

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/units.hpp"
 #include "flow/phrases.hpp"
 #include "health/clients.hpp"
@@ -49,7 +50,8 @@ public:
             add(k_client_unroutable, *totals.unroutable, *m_limits.unroutable,
                 fmt::format("{:.0f} messages per second reach no queue (unroutable_max {}){}", *totals.unroutable,
                             *m_limits.unroutable, most(&Client::unroutable, &Client::most_unroutable)),
-                "check the publisher's exchange and routing key against the bindings: rmqha setup list bindings");
+                "check the publisher's exchange and routing key against the bindings: " +
+                    base::command("rmqha setup list bindings"));
         }
     }
 
@@ -60,8 +62,8 @@ private:
             add(k_client_connections, static_cast<double>(client.connections), m_limits.connections,
                 fmt::format("{} connections (client_connections_max {})", base::format_count(client.connections),
                             base::format_count(m_limits.connections)),
-                "check whether the client closes connections that it no longer needs: rmqha client list --of-user " +
-                    shell_word(client.user),
+                "check whether the client closes connections that it no longer needs: " +
+                    base::command("rmqha client list --of-user {}", client.user),
                 Object::described_as(client_label(client)));
         }
         if (client.channels > m_limits.channels) {
@@ -91,7 +93,7 @@ private:
     }
 
     template <typename Limit>
-    void add(char const* code, double value, Limit limit, std::string evidence, std::string remedy,
+    void add(char const* code, double value, Limit limit, std::string evidence, base::Advice remedy,
              Object object = "clients")
     {
         m_out.push_back({.code = code,

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "health/detection.hpp"
 #include "health/findings.hpp"
 
@@ -47,7 +48,8 @@ void add_disagreement(Snapshot const& snapshot, std::vector<Finding>& out)
             }
             out.push_back({"VIEWS-DISAGREE", Severity::critical, "cluster",
                            fmt::format("nodes disagree on which nodes are running: {}", fmt::join(parts, "; ")),
-                           "check the network between these nodes; to compare their views: rmqha monitor views",
+                           "check the network between these nodes; to compare their views: " +
+                               base::command("rmqha monitor views"),
                            "partition"});
         }
     }
@@ -79,13 +81,12 @@ void add_different_clusters(Snapshot const& snapshot, std::vector<Finding>& out)
     }
     out.push_back({"VIEWS-DISAGREE", Severity::critical, "cluster",
                    fmt::format("nodes belong to different clusters: {}", fmt::join(parts, "; ")),
-                   is_no_cluster
-                       ? "peer discovery is probably off, as in some Helm charts; turn it on for new nodes. To make "
-                         "one cluster of "
-                         "these, join all but one to that one, which empties them: rmqha cluster join NODE --to NODE"
-                       : "leave out the nodes that belong elsewhere. If some have lost their data, reset none by hand; "
-                         "this finds "
-                         "the side that has the data: rmqha failover recover --cluster --dry-run",
+                   is_no_cluster ? "peer discovery is probably off, as in some Helm charts; turn it on for new nodes. "
+                                   "To make one cluster of these, join all but one to that one, which empties them: " +
+                                       base::command("rmqha cluster join NODE --to NODE")
+                                 : "leave out the nodes that belong elsewhere. If some have lost their data, reset "
+                                   "none by hand; this finds the side that has the data: " +
+                                       base::command("rmqha failover recover --cluster --dry-run"),
                    "different clusters"});
     out.back().covers = {"PARTITION"}; // no node reports one, but to clients it is the same
 }
@@ -147,13 +148,14 @@ void add_disabled_flags(Snapshot const& snapshot, std::vector<Finding>& out)
         {"FEATURE-FLAGS-OFF", Severity::warning, "cluster",
          fmt::format("{} stable feature flag{} disabled: {}{}", flags.size(), flags.size() == 1 ? " is" : "s are",
                      fmt::join(named, ", "), more > 0 ? fmt::format(" and {} more", more) : std::string()),
-         "the next upgrade may require them; once all nodes run the version you will keep: rmqha cluster enable-flags",
+         "the next upgrade may require them; once all nodes run the version you will keep: " +
+             base::command("rmqha cluster enable-flags"),
          "versions"});
 }
 
 } // namespace
 
-std::string if_lost_for_good(Snapshot const& snapshot)
+base::Advice if_lost_for_good(Snapshot const& snapshot)
 {
     auto down = snapshot.members.known();
     std::erase_if(down, [&](std::string const& name) {
@@ -163,8 +165,8 @@ std::string if_lost_for_good(Snapshot const& snapshot)
     if (down.empty() || 2 * down.size() < snapshot.members->size()) {
         return {};
     }
-    return fmt::format("; if {} lost for good: rmqha failover recover --lost {}",
-                       down.size() == 1 ? "it is" : "they are", fmt::join(down, " "));
+    return base::advice("; if {} lost for good: {}", down.size() == 1 ? "it is" : "they are",
+                        base::command("rmqha failover recover --lost {}", down));
 }
 
 void add_cluster_findings(Snapshot const& snapshot, std::vector<Finding>& findings)

@@ -130,8 +130,8 @@ bool tells_of_maintenance(Snapshot const& snapshot)
     return std::ranges::find(snapshot.gaps, "NODE-MAINTENANCE", &Gap::code) == snapshot.gaps.end();
 }
 
-std::string remedy_among(std::vector<Finding> const& findings, Object const& object,
-                         std::vector<std::string> const& codes)
+base::Advice remedy_among(std::vector<Finding> const& findings, Object const& object,
+                          std::vector<std::string> const& codes)
 {
     for (std::string const& code : codes) {
         for (Finding const& finding : findings) {
@@ -159,9 +159,8 @@ public:
         if (found.condition == Condition::down && any_connected(found.peers) && any_says_stopped(found.peers)) {
             found.condition = Condition::app_stopped;
             found.why += ", but its Erlang node is connected";
-            found.remedy = fmt::format(
-                "rmqha failover recover {}, unless it paused itself in a minority or is still starting: check its log",
-                node.label());
+            found.remedy = base::advice("{}, unless it paused itself in a minority or is still starting: check its log",
+                                        base::command("rmqha failover recover {}", node.label()));
             return found;
         }
         if (refuses_login(node, m_snapshot)) {
@@ -196,8 +195,8 @@ public:
                              ? "; all its ports are closed: it is in maintenance mode, which this broker does not "
                                "report, or still starting"
                              : "; all its ports are closed: it is still starting, or the address is wrong";
-            found.remedy =
-                fmt::format("rmqha failover recover {} (ends maintenance mode, or waits for the start)", node.label());
+            found.remedy = base::advice("{} (ends maintenance mode, or waits for the start)",
+                                        base::command("rmqha failover recover {}", node.label()));
             return found;
         }
         found.remedy = remedy_among(m_findings, node.object(),
@@ -222,14 +221,15 @@ private:
                                     knows_no_member(found.node) ? "it knows no other member" : "different cluster ID");
             found.remedy = are_all_separate(m_snapshot)
                                ? remedy_among(m_findings, "cluster", {"VIEWS-DISAGREE"})
-                               : "reset no node by hand; this finds the side that has the data: rmqha failover recover "
-                                 "--cluster --dry-run";
+                               : "reset no node by hand; this finds the side that has the data: " +
+                                     base::command("rmqha failover recover --cluster --dry-run");
             return;
         }
         found.why = fmt::format("does not see {}, and vice versa", fmt::join(found.apart, ", "));
         if (is_on_smallest_side(found.node, found.apart, m_snapshot)) {
             found.remedy = "check the network between them, then restart the smaller side (changes made only on that "
-                           "side are lost): rmqha failover recover --cluster";
+                           "side are lost): " +
+                           base::command("rmqha failover recover --cluster");
         }
     }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "health/snapshot.hpp"
 
 #include <optional>
@@ -38,7 +39,7 @@ struct Detected {
     Node node; ///< and what each way of asking it ended with
     Condition condition = Condition::running;
     std::string why; ///< what that rests on; empty when it is running
-    std::string remedy;
+    base::Advice remedy;
     std::vector<PeerWord> peers;    ///< of the others that told anything
     std::vector<std::string> apart; ///< peers it is partitioned from
 };
@@ -60,7 +61,7 @@ struct Detection {
     std::vector<Gap> unknown; ///< what keeps "all run" from being known
     CutOff cut_off;
     std::string minority; ///< that Khepri has no majority of the nodes, in words; empty when it has, or is not known
-    std::string minority_remedy{};
+    base::Advice minority_remedy{};
 };
 
 /// Whether the node refuses the login that another one takes: its clients are turned away, too. Not so one that has as

@@ -38,7 +38,7 @@ std::string DigestEntry::codes() const
     return text;
 }
 
-std::string DigestEntry::remedy() const
+base::Advice DigestEntry::remedy() const
 {
     auto const& own = first();
     if (std::ranges::all_of(findings, [&](auto const* one) { return one->remedy == own.remedy; }) ||
@@ -63,7 +63,7 @@ std::vector<DigestEntry> digest_of(std::vector<Finding> const& findings, bool sk
     }
     std::vector<DigestEntry> digest;
     std::map<LikenessKey, std::size_t> by_likeness;
-    std::map<std::pair<Object, std::string>, std::size_t> by_next_step; // of one queue
+    std::map<std::pair<Object, base::Advice>, std::size_t> by_next_step; // of one queue
     for (auto const& finding : findings) {
         if (finding.severity == Severity::skipped && !skipped_too && !is_flow_note(finding)) {
             continue;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "health/findings.hpp"
 
 #include <string>
@@ -18,7 +19,7 @@ struct DigestEntry {
     /// Those of the first object: "QUEUE-NO-CONSUMER, QUEUE-BACKLOG".
     std::string codes() const;
     /// One command for all objects if there is one; else that of the first, and it says so.
-    std::string remedy() const;
+    base::Advice remedy() const;
 };
 
 /// In the order of the first finding of each. Of skipped findings only those that name a way to see more, unless

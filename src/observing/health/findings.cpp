@@ -48,8 +48,9 @@ public:
         if (m_node.partitions && !m_node.partitions->empty()) {
             add("PARTITION", Severity::critical,
                 fmt::format("partitioned from {}", fmt::join(*m_node.partitions, ", ")),
-                "restart the smaller side (changes made only on that side are lost): rmqha failover recover --cluster; "
-                "to discard another side's changes instead, restart that side's nodes",
+                base::advice("restart the smaller side (changes made only on that side are lost): {}; to discard "
+                             "another side's changes instead, restart that side's nodes",
+                             base::command("rmqha failover recover --cluster")),
                 "partition");
         }
         listener();
@@ -62,7 +63,7 @@ public:
     }
 
 private:
-    Finding& add(char const* code, Severity severity, std::string evidence, std::string remedy, std::string cause)
+    Finding& add(char const* code, Severity severity, std::string evidence, base::Advice remedy, std::string cause)
     {
         return m_out.emplace_back(
             Finding{code, severity, m_node.object(), std::move(evidence), std::move(remedy), std::move(cause)});
@@ -72,7 +73,7 @@ private:
 
     void down()
     {
-        auto const recover = "rmqha failover recover " + shell_word(m_node.label());
+        auto const recover = base::command("rmqha failover recover {}", m_node.label());
         if (m_node.name.empty() || !m_snapshot.members || m_snapshot.members->contains(m_node.name)) {
             add("NODE-DOWN", Severity::critical, m_node.why, recover, own_cause());
             return;
@@ -101,12 +102,12 @@ private:
             add("NODE-UNREACHABLE", Severity::warning, m_node.why,
                 m_node.amqp.by_tls_server ? m_node.amqp.hint
                 : m_node.address.empty()  ? "add it with --node"
-                                          : "rmqha connect --node " + shell_word(m_node.address),
+                                          : base::command("rmqha connect --node {}", m_node.address),
                 own_cause());
             break;
         case NodeState::draining:
             add("NODE-MAINTENANCE", Severity::warning, "in maintenance mode: accepts no client connections",
-                fmt::format("when maintenance is finished: rmqha cluster revive {}", shell_word(m_node.label())),
+                "when maintenance is finished: " + base::command("rmqha cluster revive {}", m_node.label()),
                 own_cause());
             break;
         case NodeState::running:
@@ -124,9 +125,9 @@ private:
         add("LISTENER-MISSING", Severity::critical,
             fmt::format("no listener on port {}; the node listens on {}",
                         m_node.address.substr(m_node.address.rfind(':') + 1), fmt::join(m_node.listening->ports, ", ")),
-            fmt::format("correct the port given with --node, or the listeners in the configuration of {0}; to list "
-                        "them: rabbitmq-diagnostics -n {0} listeners",
-                        m_node.label()),
+            base::advice(
+                "correct the port given with --node, or the listeners in the configuration of {}; to list them: {}",
+                m_node.label(), base::command("rabbitmq-diagnostics -n {} listeners", m_node.label())),
             own_cause());
     }
 
@@ -139,15 +140,14 @@ private:
         if (asked.answered() && asked.took <= m_rules.end_to_end_max) {
             return;
         }
-        Finding& finding =
-            add("END-TO-END", Severity::critical,
-                asked.answered()
-                    ? fmt::format("a test message took {} (end_to_end_max {})", base::format_duration(asked.took),
-                                  base::format_duration(m_rules.end_to_end_max))
-                    : fmt::format("test message failed: {}", asked.reason),
-                fmt::format("check for other problems: rmqha monitor status --explain; then check the log of {}",
-                            m_node.label()),
-                own_cause());
+        Finding& finding = add("END-TO-END", Severity::critical,
+                               asked.answered() ? fmt::format("a test message took {} (end_to_end_max {})",
+                                                              base::format_duration(asked.took),
+                                                              base::format_duration(m_rules.end_to_end_max))
+                                                : fmt::format("test message failed: {}", asked.reason),
+                               base::advice("check for other problems: {}; then check the log of {}",
+                                            base::command("rmqha monitor status --explain"), m_node.label()),
+                               own_cause());
         if (asked.answered()) {
             finding.value = std::chrono::duration<double, std::milli>(asked.took).count();
             finding.limit = static_cast<double>(m_rules.end_to_end_max.count());
@@ -173,7 +173,7 @@ private:
 
     void rejected_certificates()
     {
-        std::map<std::pair<std::string, std::string>, std::set<std::string>> listeners; // by fault and remedy
+        std::map<std::pair<std::string, base::Advice>, std::set<std::string>> listeners; // by fault and remedy
         for (auto const& listener : m_node.tls_listeners) {
             for (auto const& fault : faults_of(listener, m_snapshot.taken)) {
                 if (!fault.is_expiry) {
@@ -255,8 +255,7 @@ private:
                     (fresh ? fmt::format(": {} used, limit {}", base::format_size(*m_node.memory_used),
                                          base::format_size(*m_node.memory_limit))
                            : std::string()),
-                "rmqha monitor usage",
-                "memory " + m_node.label());
+                base::command("rmqha monitor usage"), "memory " + m_node.label());
             name_cause(usage::memory_causes);
         }
         if (m_node.disk_alarm == true) {
@@ -271,13 +270,16 @@ private:
     }
 
     /// Brokers do not tell the disk's size: the limit may be more than it holds, and then nothing else helps.
-    std::string more_disk() const
+    base::Advice more_disk() const
     {
         constexpr std::uint64_t k_usual_limit = 2'000'000'000;
-        auto const remedy = fmt::format("free disk space in the node's data directory on {}; for the largest queues: rmqha monitor usage", host_of(m_node));
-        return !(m_node.disk_limit > k_usual_limit) ? remedy
-                   : fmt::format("{}; if df shows a disk smaller than the limit, lower the limit: rabbitmqctl -n {} set_disk_free_limit 2GB",
-                                 remedy, m_node.label());
+        auto const remedy =
+            base::advice("free disk space in the node's data directory on {}; for the largest queues: {}",
+                         host_of(m_node), base::command("rmqha monitor usage"));
+        return !(m_node.disk_limit > k_usual_limit)
+                   ? remedy
+                   : base::advice("{}; if df shows a disk smaller than the limit, lower the limit: {}", remedy,
+                                  base::command("rabbitmqctl -n {} set_disk_free_limit 2GB", m_node.label()));
     }
 
     /// In the last finding, as `monitor usage` does.
@@ -303,12 +305,13 @@ private:
                                   : "the high watermark";
         measured({.code = "MEMORY-HIGH", .cause = "memory ", .value = used, .broken = *broken},
                  fmt::format("memory at {:.0f} % of {} (memory_usage_max {} %)", used, what, broken->limit),
-                 "rmqha monitor usage");
+                 base::command("rmqha monitor usage"));
         name_cause(usage::memory_causes);
         if (is_hard) {
             // The remedy for its cause may be one of RabbitMQ's tools, for which there may be no room.
             m_out.back().remedy = "raise that limit, and set vm_memory_high_watermark.absolute to 60 % of it; to see "
-                                  "what takes the memory: rmqha monitor usage";
+                                  "what takes the memory: " +
+                                  base::command("rmqha monitor usage");
         }
     }
 
@@ -356,7 +359,7 @@ private:
         BrokenLevel broken;
     };
 
-    void measured(Measured const& what, std::string evidence, std::string remedy)
+    void measured(Measured const& what, std::string evidence, base::Advice remedy)
     {
         Finding& finding =
             add(what.code, what.broken.severity, std::move(evidence), std::move(remedy), what.cause + m_node.label());

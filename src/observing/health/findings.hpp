@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "config/settings.hpp"
 #include "flow/backlog.hpp"
@@ -38,7 +39,7 @@ struct Finding {
     Severity severity = Severity::ok;
     Object object;
     std::string evidence;            ///< what was seen, with figure and threshold
-    std::string remedy;              ///< a command where there is one
+    base::Advice remedy;             ///< a command where there is one
     std::string cause;               ///< findings of one cause cost their points once; see score.hpp
     std::optional<double> value{};   ///< the figure, where the finding is about one
     std::optional<double> limit{};   ///< the threshold it broke
@@ -51,7 +52,7 @@ struct Finding {
     std::optional<codes::Fact> missing{}; ///< UNKNOWN and SKIPPED: what is not known
     std::optional<flow::Backlog> backlog{}; ///< of QUEUE-NO-CONSUMER and QUEUE-BACKLOG
     std::string remedy_kind{};              ///< findings of one code and cause share their advice only if this is equal
-    std::string remedy_for_vhost{};         ///< one command for all queues of its vhost that have this finding
+    base::Advice remedy_for_vhost{};        ///< one command for all queues of its vhost that have this finding
 };
 
 /// Which of a figure's two levels it has reached.
@@ -98,7 +99,7 @@ void add_stream_findings(Queue const& stream, Snapshot const& snapshot, std::vec
 void add_coordinator_findings(Snapshot const& snapshot, std::vector<Finding>& out);
 
 /// The end of a remedy, with the way out for nodes that never return. Empty unless the cluster's majority is down.
-std::string if_lost_for_good(Snapshot const& snapshot);
+base::Advice if_lost_for_good(Snapshot const& snapshot);
 
 /// Messages that pile up in a queue, or that nobody consumes. Appends.
 void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Thresholds const& thresholds,

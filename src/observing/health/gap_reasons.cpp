@@ -15,7 +15,7 @@ namespace {
 using management::Problem;
 
 /// The command that gives `user` the tag and keeps those it has: set_user_tags replaces them all.
-std::string tag_remedy(Answers const& answers)
+base::Advice tag_remedy(Answers const& answers)
 {
     auto const speakers = speakers_of(answers.nodes);
     auto tags = speakers.empty() ? std::vector<std::string>() : value_of(speakers.front()->whoami)->tags;
@@ -44,7 +44,7 @@ std::string more_time(std::uint64_t queues)
 
 } // namespace
 
-std::string remedy_for(Problem const* problem, Answers const& answers)
+base::Advice remedy_for(Problem const* problem, Answers const& answers)
 {
     if (problem == nullptr) {
         return {};
@@ -53,7 +53,7 @@ std::string remedy_for(Problem const* problem, Answers const& answers)
         return problem->hint;
     }
     if (problem->cause == Problem::Cause::certificate) {
-        return "rmqha cluster tls check";
+        return base::command("rmqha cluster tls check");
     }
     switch (problem->kind) {
     case Problem::Kind::permission:
@@ -61,8 +61,8 @@ std::string remedy_for(Problem const* problem, Answers const& answers)
     case Problem::Kind::credentials:
         return "use an account that has the monitoring tag";
     case Problem::Kind::unreachable:
-        return "rabbitmq-plugins enable rabbitmq_management rabbitmq_prometheus; if it uses another port: --node "
-               "HOST,management=PORT";
+        return base::advice("{}; if it uses another port: --node HOST,management=PORT",
+                            base::command("rabbitmq-plugins enable rabbitmq_management rabbitmq_prometheus"));
     case Problem::Kind::silent:
         if (somebody_hangs(answers)) {
             return "bring back the silent node first: while it hangs, the other nodes respond slowly";

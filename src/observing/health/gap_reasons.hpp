@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "health/answers.hpp"
 
 #include <fmt/format.h>
@@ -13,9 +14,9 @@
 namespace rmqha::health {
 
 /// What to do about a question that ended in `problem`; empty when nothing helps, or it is null.
-std::string remedy_for(management::Problem const* problem, Answers const& answers);
+base::Advice remedy_for(management::Problem const* problem, Answers const& answers);
 template <typename Value>
-std::string remedy_for(management::Answer<Value> const& answer, Answers const& answers)
+base::Advice remedy_for(management::Answer<Value> const& answer, Answers const& answers)
 {
     return remedy_for(problem_of(answer), answers);
 }
@@ -31,7 +32,7 @@ std::string reason_of(management::Answer<Value> const& answer)
 /// Gathers the nodes that share a gap, so that three nodes without a permission make one line.
 class NodeGaps {
 public:
-    void add(codes::Fact fact, std::string const& reason, std::string const& remedy, Node const& node)
+    void add(codes::Fact fact, std::string const& reason, base::Advice const& remedy, Node const& node)
     {
         m_nodes[{fact, reason, remedy}].push_back(node.label());
     }
@@ -48,7 +49,7 @@ public:
     }
 
 private:
-    std::map<std::tuple<codes::Fact, std::string, std::string>, std::vector<std::string>> m_nodes;
+    std::map<std::tuple<codes::Fact, std::string, base::Advice>, std::vector<std::string>> m_nodes;
 };
 
 /// What of the queues nobody told. Appends.

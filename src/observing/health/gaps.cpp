@@ -1,5 +1,6 @@
 #include "health/gaps.hpp"
 
+#include "base/advice.hpp"
 #include "base/broker_tool.hpp"
 #include "health/clients.hpp"
 #include "health/detection.hpp"
@@ -45,8 +46,8 @@ void add_node_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
         // It has closed its ports, which is no reason to check plugins or passwords.
         bool const drained = node.state == NodeState::draining;
         auto const remedy = [&](auto const& answer) {
-            return drained ? fmt::format("take the node out of maintenance mode to check this: rmqha cluster revive {}",
-                                         base::shell_word(node.label()))
+            return drained ? "take the node out of maintenance mode to check this: " +
+                                 base::command("rmqha cluster revive {}", node.label())
                            : remedy_for(answer, answers);
         };
         if (!node.memory_used) {
@@ -220,7 +221,7 @@ void add_view_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
 
 } // namespace
 
-Gap gap_of(codes::Fact fact, Object object, std::string reason, std::string remedy)
+Gap gap_of(codes::Fact fact, Object object, std::string reason, base::Advice remedy)
 {
     auto const unchecked = codes::needing(fact);
     return {.code = unchecked.front(),
@@ -231,7 +232,7 @@ Gap gap_of(codes::Fact fact, Object object, std::string reason, std::string reme
             .fact = fact};
 }
 
-Gap skipped_gap_of(codes::Fact fact, Object object, std::string reason, std::string remedy)
+Gap skipped_gap_of(codes::Fact fact, Object object, std::string reason, base::Advice remedy)
 {
     auto gap = gap_of(fact, std::move(object), std::move(reason), std::move(remedy));
     gap.skipped = true;

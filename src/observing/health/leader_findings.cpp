@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "health/findings.hpp"
 
 #include <fmt/format.h>
@@ -27,7 +28,7 @@ void add_leader_findings(Snapshot const& snapshot, Rules const& rules, std::vect
                 {"LEADERS-SKEWED", Severity::warning, Object::of_node(node),
                  fmt::format("leads {} of {} replicated queues; an equal share is {:.1f} (allowed: up to {} % more)",
                              count, total, share, rules.leaders_skew_max),
-                 "rmqha queue rebalance", "LEADERS-SKEWED", static_cast<double>(count),
+                 base::command("rmqha queue rebalance"), "LEADERS-SKEWED", static_cast<double>(count),
                  share * (100 + rules.leaders_skew_max) / 100, "leaders"});
         }
     }

@@ -16,8 +16,8 @@ constexpr auto const* k_clients_refused = "CLIENTS-REFUSED";
 void blame(Finding& finding, logs::ClientError const& error, logs::Time now, std::string const& client)
 {
     finding.evidence += "; in its vhost, the broker has logged: " + text_of(error, now);
-    finding.remedy = fmt::format("if that is {}: {}; else {}", client, error.remedy, finding.remedy);
-    finding.remedy_kind = "logged " + error.remedy;
+    finding.remedy = base::advice("if that is {}: {}; else {}", client, error.remedy, finding.remedy);
+    finding.remedy_kind = "logged " + error.remedy.text();
 }
 
 /// The finding advises to start consumers that may well be running.
@@ -65,8 +65,8 @@ void add_recent_logs(Snapshot& snapshot, LogSource const& source, base::TimePoin
         problem = error.what();
     }
     if (!problem.empty()) {
-        auto& gap = snapshot.gaps.emplace_back(gap_of(codes::Fact::logs, "logs", "not read: " + problem,
-                                                      base::as_typed(flow::k_read_the_log, snapshot.reach)));
+        auto& gap = snapshot.gaps.emplace_back(
+            gap_of(codes::Fact::logs, "logs", "not read: " + problem, flow::read_the_log().reaching(snapshot.reach)));
         gap.skipped = !source.is_required;
     }
 }
@@ -109,7 +109,7 @@ void add_log_findings(Snapshot const& snapshot, std::vector<Finding>& findings)
              .object = key.second,
              .evidence =
                  text_of(*first, recent.time) + (count > 1 ? "; and " + base::counted(count - 1, "other error") : ""),
-             .remedy = first->remedy + (count > 1 ? fmt::format("; for all of them: {}", flow::k_read_the_log) : ""),
+             .remedy = first->remedy + (count > 1 ? base::advice("; for all of them: {}", flow::read_the_log()) : ""),
              .cause = key.first + " " + key.second.text()});
     }
 }

@@ -194,7 +194,7 @@ std::string findings_lines(std::vector<Finding> const& findings, std::string con
             }
         }
         if (auto const remedy = entry.remedy(); !remedy.empty()) {
-            text += "  next: " + plugin_text(remedy) + "\n";
+            text += "  next: " + plugin_text(remedy.text()) + "\n";
         }
     }
     for (auto const& [code, count] : left_out) {
@@ -234,7 +234,7 @@ std::string long_output(Report const& report)
     text += report.leads_with_changes ? "" : resolved_lines(report);
     for (Finding const& finding : report.findings) {
         if (is_flow_note(finding)) {
-            text += plugin_text(fmt::format("not checked: {}; {}", finding.evidence, finding.remedy)) + "\n";
+            text += plugin_text(fmt::format("not checked: {}; {}", finding.evidence, finding.remedy.text())) + "\n";
         }
     }
     auto const notes = report.observations();

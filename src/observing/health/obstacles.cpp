@@ -1,5 +1,6 @@
 #include "health/obstacles.hpp"
 
+#include "base/advice.hpp"
 #include "orchestrator/obstacles.hpp"
 
 #include <algorithm>
@@ -10,7 +11,7 @@ namespace {
 struct Explained {
     std::string const& node;
     std::string& evidence;
-    std::string& remedy;
+    base::Advice& remedy;
 };
 
 void add_obstacle(Explained const& explained, orchestrator::Facts const& facts, base::Reach const& reach)
@@ -19,13 +20,14 @@ void add_obstacle(Explained const& explained, orchestrator::Facts const& facts, 
     if (auto const found = std::ranges::find(obstacles, explained.node, &orchestrator::Obstacle::node);
         found != obstacles.end()) {
         explained.evidence = found->reason;
-        explained.remedy = base::as_typed(orchestrator::short_remedy(*found), reach);
+        explained.remedy = orchestrator::short_remedy(*found).reaching(reach);
     } else if (auto const* const member = facts.member(explained.node);
                member != nullptr && member->state != runner::SetMember::State::ready) {
         explained.evidence += "; " + orchestrator::progress_of(facts, explained.node);
         // The pods that run may be the ones that have lost their data.
-        explained.remedy = base::as_typed(
-            "delete no claim by hand; to see what the pods need: rmqha failover recover --cluster --dry-run", reach);
+        explained.remedy = ("delete no claim by hand; to see what the pods need: " +
+                            base::command("rmqha failover recover --cluster --dry-run"))
+                               .reaching(reach);
     } else if (!facts.gap.empty()) {
         explained.evidence += "; the state of its container is not known: " + facts.gap;
     }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "base/broker_tool.hpp"
 
 #include <string>
@@ -7,7 +8,7 @@
 namespace rmqha::health {
 
 /// What lets a user see the queues of a vhost. No command that sets permissions: it would replace those there are.
-inline std::string permission_remedy(std::string const& user)
+inline base::Advice permission_remedy(std::string const& user)
 {
     return "give the user a permission in the missing vhosts ('^$' is enough); to list the current permissions: " +
            base::tool_line({"rabbitmqctl", "list_user_permissions"}, {user});

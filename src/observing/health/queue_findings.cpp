@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/broker_tool.hpp"
 #include "base/first_few.hpp"
 #include "base/units.hpp"
@@ -74,33 +75,27 @@ private:
         return static_cast<int>(replicas_of(m_queue)) < std::max(m_queue.wanted_replicas.value_or(0), m_rules.replicas);
     }
 
-    std::string command(char const* tool, char const* verb) const
+    base::Advice command(char const* tool, char const* verb) const
     {
         return base::tool_line({tool, verb, "--vhost", m_queue.vhost}, {m_queue.name});
     }
 
-    std::string own_command(char const* verb, std::string const& options = {}) const
+    base::Advice own_command(char const* pattern) const
     {
-        return flow::queue_command(verb, {m_queue.vhost, m_queue.name}, options);
-    }
-
-    std::string command_for_vhost(std::vector<std::string> command) const
-    {
-        command.insert(command.end(), {"--all", "--vhost", m_queue.vhost});
-        return base::remedy_of({{.text = {}, .command = std::move(command)}}, m_snapshot.reach);
+        return flow::queue_command(pattern, {m_queue.vhost, m_queue.name});
     }
 
     /// Shows what its members say of themselves.
-    std::string show_members() const
+    base::Advice show_members() const
     {
         return m_queue.type == "stream" ? command("rabbitmq-streams", "stream_status")
                                         : command("rabbitmq-queues", "quorum_status");
     }
 
     /// Gives it as many members as that.
-    std::string add_members(std::size_t wanted) const
+    base::Advice add_members(std::size_t wanted) const
     {
-        return own_command("repair", fmt::format("--target {}", wanted));
+        return base::command("rmqha queue repair --vhost {} {name} --target {}", m_queue.vhost, m_queue.name, wanted);
     }
 
     /// A missing node explains what is wrong with all queues that had a copy there; without one the queues with the
@@ -114,10 +109,10 @@ private:
         return node != m_snapshot.nodes.end() && node->up() && !runs(name);
     }
 
-    std::string bring_back(std::string otherwise) const
+    base::Advice bring_back(base::Advice otherwise) const
     {
         if (!m_missing.empty() && std::ranges::all_of(m_missing, [&](auto const& name) { return cut_off(name); })) {
-            return "end the partition: rmqha failover recover --cluster";
+            return "end the partition: " + base::command("rmqha failover recover --cluster");
         }
         return m_missing.empty() ? std::move(otherwise) : fmt::format("bring back {}", fmt::join(m_missing, ", "));
     }
@@ -131,32 +126,28 @@ private:
     }
 
     /// The same where members are of no use though their nodes run: in maintenance, without a vote, or dead.
-    std::string bring_back_members(std::string otherwise) const
+    base::Advice bring_back_members(base::Advice otherwise) const
     {
         auto const drained = std::ranges::find_if(m_snapshot.nodes, [&](Node const& node) {
             return node.state == NodeState::draining && std::ranges::count(m_useless, node.name) > 0;
         });
         if (has_left_members()) {
-            return base::remedy_of(
-                {{.text = fmt::format("{} no longer in the cluster, and must not be started with the old data; remove "
-                                      "or replace the member",
-                                      base::first_few(m_missing, m_missing.size()) +
-                                          (m_missing.size() > 1 ? " are" : " is")),
-                  .command = {"queue", "repair", "--vhost", m_queue.vhost},
-                  .operands = {m_queue.name}}},
-                m_snapshot.reach);
+            return base::advice("{} {} no longer in the cluster, and must not be started with the old data; remove or "
+                                "replace the member: {}",
+                                base::first_few(m_missing, m_missing.size()), m_missing.size() > 1 ? "are" : "is",
+                                own_command("rmqha queue repair"));
         }
         if (m_missing.empty() && drained != m_snapshot.nodes.end()) {
-            return "when maintenance is finished: rmqha cluster revive " + shell_word(drained->name);
+            return "when maintenance is finished: " + base::command("rmqha cluster revive {}", drained->name);
         }
         if (m_missing.empty() && !m_useless.empty()) {
-            return fmt::format("check its members on {}: {}; a stopped member starts again with its node",
-                               fmt::join(m_useless, ", "), show_members());
+            return base::advice("check its members on {}: {}; a stopped member starts again with its node",
+                                fmt::join(m_useless, ", "), show_members());
         }
         return bring_back(std::move(otherwise));
     }
 
-    Finding& add(char const* code, Severity severity, std::string evidence, std::string remedy)
+    Finding& add(char const* code, Severity severity, std::string evidence, base::Advice remedy)
     {
         return m_out.emplace_back(
             Finding{code, severity, queue_object(m_queue), std::move(evidence), std::move(remedy), cause(code)});
@@ -208,7 +199,8 @@ private:
         if (std::find(k_dead.begin(), k_dead.end(), m_queue.state) != k_dead.end()) {
             add("QUEUE-DOWN", Severity::critical, fmt::format("the broker reports it as {}", m_queue.state),
                 bring_back("check the log of " + (m_queue.leader.empty() ? "its node" : m_queue.leader) +
-                           (m_queue.mirrors ? "; a restart of that node may help: rmqha failover recover --cluster"
+                           (m_queue.mirrors ? "; a restart of that node may help: " +
+                                                  base::command("rmqha failover recover --cluster")
                                             : "")));
             return true;
         }
@@ -241,8 +233,11 @@ private:
             add("QUEUE-CRITICAL", Severity::warning,
                 fmt::format("no synchronised mirror: {} holds the only replica", m_queue.leader),
                 m_queue.mirrors->empty() ? "add nodes for its mirrors, or bring failed ones back"
-                                         : own_command("sync"))
-                .remedy_for_vhost = m_queue.mirrors->empty() ? "" : command_for_vhost({"queue", "sync"});
+                                         : own_command("rmqha queue sync"))
+                .remedy_for_vhost =
+                m_queue.mirrors->empty()
+                    ? ""
+                    : base::command("rmqha queue sync --all --vhost {}", m_queue.vhost).reaching(m_snapshot.reach);
         }
     }
 
@@ -255,7 +250,7 @@ private:
         if (wanted <= 0 || have >= static_cast<std::size_t>(wanted) || (has_members(m_queue) && have == 0)) {
             return;
         }
-        std::string remedy = "replace it with a quorum queue, which is replicated";
+        base::Advice remedy = "replace it with a quorum queue, which is replicated";
         if (has_members(m_queue)) {
             remedy = add_members(static_cast<std::size_t>(wanted));
         } else if (m_queue.mirrors) {
@@ -265,7 +260,9 @@ private:
                     std::move(remedy)),
                 have, static_cast<std::size_t>(wanted), "replicas");
         if (has_members(m_queue) && wanted == m_rules.replicas) { // else each queue may ask for another number
-            m_out.back().remedy_for_vhost = command_for_vhost({"queue", "repair", "--target", std::to_string(wanted)});
+            m_out.back().remedy_for_vhost =
+                base::command("rmqha queue repair --target {} --all --vhost {}", wanted, m_queue.vhost)
+                    .reaching(m_snapshot.reach);
         }
     }
 
@@ -277,8 +274,9 @@ private:
         }
         Finding& finding =
             add(k_mirror_unsynced, Severity::warning, fmt::format("not synchronised: {}", fmt::join(behind, ", ")),
-                own_command("sync"));
-        finding.remedy_for_vhost = command_for_vhost({"queue", "sync"});
+                own_command("rmqha queue sync"));
+        finding.remedy_for_vhost =
+            base::command("rmqha queue sync --all --vhost {}", m_queue.vhost).reaching(m_snapshot.reach);
         auto const since = m_snapshot.unsynced_since.find(base::valid_utf8(finding.object.text()));
         auto const most = m_rules.thresholds.mirror_sync_delay_max;
         if (since != m_snapshot.unsynced_since.end() && m_snapshot.taken - since->second >= most) {
@@ -301,8 +299,8 @@ private:
         measure(add("REPLICA-LAGGING", Severity::warning,
                     fmt::format("{} is {} log entries behind the leader {} (replica_lag_max {})", worst->first,
                                 base::format_count(worst->second), m_queue.leader, base::format_count(most)),
-                    fmt::format("check the load and the disk of {}; to compare the members: {}", worst->first,
-                                command("rabbitmq-queues", "quorum_status"))),
+                    base::advice("check the load and the disk of {}; to compare the members: {}", worst->first,
+                                 command("rabbitmq-queues", "quorum_status"))),
                 worst->second, most, "entries");
     }
 

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "health/findings.hpp"
@@ -71,7 +72,7 @@ void add_lag_gaps(Snapshot const& snapshot, Answers const& answers, std::vector<
         gaps.push_back(
             gap_of(codes::Fact::raft_logs, "queues",
                    fmt::format("lag not known for {} without Raft metrics", base::counted(count, "quorum queue")),
-                   "rabbitmq-queues quorum_status NAME"));
+                   base::command("rabbitmq-queues quorum_status NAME")));
         gaps.back().partial = true;
     }
 }
@@ -151,7 +152,7 @@ void add_stream_replica_gap(Snapshot const& snapshot, std::vector<Gap>& gaps)
         gaps.push_back(gap_of(codes::Fact::stream_members, "queues",
                               fmt::format("{}: the broker reports that replicas are offline, but not which",
                                           base::counted(static_cast<std::uint64_t>(count), "stream")),
-                              "rabbitmq-streams stream_status NAME"));
+                              base::command("rabbitmq-streams stream_status NAME")));
         gaps.back().partial = true;
     }
 }
@@ -209,12 +210,12 @@ void add_list_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
         gaps.push_back(gap_of(codes::Fact::stream_members, "queues",
                               fmt::format("{} {}: this broker does not report whether enough members are online",
                                           untold, untold == 1 ? "stream" : "streams"),
-                              "rabbitmq-streams stream_status NAME"));
+                              base::command("rabbitmq-streams stream_status NAME")));
         gaps.back().partial = true;
     } else if (untold > 0) {
         gaps.push_back(skipped_gap_of(codes::Fact::stream_replicas, "queues",
                                       "this broker does not list the replicas of streams",
-                                      "rabbitmq-streams stream_status NAME"));
+                                      base::command("rabbitmq-streams stream_status NAME")));
     }
     auto const unheard = std::ranges::count_if(*snapshot.queues, [](Queue const& queue) {
         return queue.type == "quorum" && !queue.members.empty() && !queue.online;
@@ -224,7 +225,8 @@ void add_list_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
                               fmt::format("cannot confirm that {} quorum {} a majority: the broker has no current "
                                           "statistics of the members",
                                           unheard, unheard == 1 ? "queue has" : "queues have"),
-                              "check again in a few seconds, or ask the members: rabbitmq-queues quorum_status NAME"));
+                              "check again in a few seconds, or ask the members: " +
+                                  base::command("rabbitmq-queues quorum_status NAME")));
         gaps.back().partial = true;
     }
     add_stream_replica_gap(snapshot, gaps);

@@ -96,7 +96,8 @@ void require_queues(Snapshot const& snapshot, Scope const& scope)
         return; // a gap says why
     }
     auto const place = fmt::format(R"(vhost "{}")", fmt::join(scope.vhosts, R"(" or ")"));
-    auto const* const hint = "See `rmqha queue list`, or choose the vhost with --only-vhost.";
+    base::Advice const hint =
+        base::advice("See `{}`, or choose the vhost with --only-vhost.", base::command("rmqha queue list"));
     for (auto const& name : scope.queues) {
         if (std::ranges::count(*snapshot.queues, name, &Queue::name) == 0) {
             throw base::Error(base::ExitCode::no, fmt::format(R"(no queue "{}" in {})", name, place), hint);

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "amqp/served_certificate.hpp"
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/error.hpp"
-#include "base/remedy.hpp"
 #include "base/told.hpp"
 #include "codes/table.hpp"
 #include "health/object.hpp"
@@ -47,7 +47,7 @@ struct Asked {
     Outcome outcome = Outcome::not_asked;
     std::string reason; ///< empty when answered
     base::Duration took{};
-    std::string hint{}; ///< what to do about it, where more is known than that nobody answers
+    base::Advice hint{}; ///< what to do about it, where more is known than that nobody answers
     base::ExitCode code = base::ExitCode::unavailable; ///< of a command that ends because every node fails like this
     bool by_tls_server = false; ///< it failed at a certificate or key, so the node runs
 
@@ -212,7 +212,7 @@ struct Gap {
     std::string code; ///< of the finding that could not be looked for
     Object object;
     std::string reason;
-    std::string remedy;
+    base::Advice remedy;
     bool skipped = false;            ///< the broker does not have it, as opposed to: could not be asked
     std::vector<std::string> also{}; ///< codes of further findings that could not be looked for, for the same reason
     bool partial = false;            ///< what this user has ever been shown could be looked at
@@ -222,9 +222,9 @@ struct Gap {
 };
 
 /// The gap that a missing fact leaves: all findings that need it are not checked. Pure.
-Gap gap_of(codes::Fact fact, Object object, std::string reason, std::string remedy = {});
+Gap gap_of(codes::Fact fact, Object object, std::string reason, base::Advice remedy = {});
 /// The same for a fact that this broker does not have.
-Gap skipped_gap_of(codes::Fact fact, Object object, std::string reason, std::string remedy = {});
+Gap skipped_gap_of(codes::Fact fact, Object object, std::string reason, base::Advice remedy = {});
 
 /// See health/stream_coordinator.hpp.
 struct StreamCoordinator {
@@ -272,7 +272,7 @@ template <typename Findings>
 void make_typed(Findings& findings, base::Reach const& reach)
 {
     for (auto& finding : findings) {
-        finding.remedy = base::as_typed(finding.remedy, reach);
+        finding.remedy = finding.remedy.reaching(reach);
     }
 }
 

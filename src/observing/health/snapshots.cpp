@@ -1,6 +1,7 @@
 #include "health/snapshots.hpp"
 
 #include "amqp/connection.hpp"
+#include "base/advice.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "config/configuration.hpp"

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "base/told.hpp"
 #include "flow/phrases.hpp"
 #include "health/findings.hpp"
@@ -14,7 +15,10 @@ namespace rmqha::health {
 
 namespace {
 
-constexpr auto* k_restore_coordinator = "restore the missing members: rmqha failover recover --cluster";
+base::Advice restore_coordinator()
+{
+    return "restore the missing members: " + base::command("rmqha failover recover --cluster");
+}
 
 /// Where replicas are known to take part. Up to RabbitMQ 3.10 the list does not tell, and only one declared alone is
 /// known to have no other.
@@ -48,9 +52,9 @@ std::optional<Finding> unreadable(Queue const& stream, Snapshot const& snapshot)
         .evidence = fmt::format("cannot be consumed from: all its replicas are on nodes {} ({})",
                                 all_drained ? "in maintenance mode" : "that accept no client connections",
                                 fmt::join(replicas, ", ")),
-        .remedy = fmt::format("{}: rmqha cluster revive {}",
-                              all_drained ? "end the maintenance mode" : "if the node is in maintenance mode, end it",
-                              shell_word(replicas.front())),
+        .remedy = base::advice("{}: {}",
+                               all_drained ? "end the maintenance mode" : "if the node is in maintenance mode, end it",
+                               base::command("rmqha cluster revive {}", replicas.front())),
         .cause = "node " + replicas.front()};
 }
 
@@ -69,8 +73,8 @@ std::optional<Finding> uncoordinated(Queue const& stream, Snapshot const& snapsh
         .evidence =
             fmt::format("the stream coordinator has no majority: it does not run on {}", fmt::join(lacking, ", ")),
         .remedy = coordinator.down.empty()
-                      ? k_restore_coordinator
-                      : fmt::format("bring back {}{}", fmt::join(coordinator.down, ", "), if_lost_for_good(snapshot)),
+                      ? restore_coordinator()
+                      : base::advice("bring back {}{}", fmt::join(coordinator.down, ", "), if_lost_for_good(snapshot)),
         .cause = "node " + *lacking.begin()};
 }
 
@@ -97,7 +101,7 @@ void add_stream_findings(Queue const& stream, Snapshot const& snapshot, std::vec
                    .severity = Severity::warning,
                    .object = queue_object(stream),
                    .evidence = fmt::format("its only replica is on {}, in a cluster of {} nodes", node, nodes),
-                   .remedy = flow::queue_command("repair", {stream.vhost, stream.name}),
+                   .remedy = flow::queue_command("rmqha queue repair", {stream.vhost, stream.name}),
                    .cause = k_stream_one_replica,
                    .value = 1,
                    .limit = 2,
@@ -111,7 +115,7 @@ void add_coordinator_findings(Snapshot const& snapshot, std::vector<Finding>& ou
                        .severity = Severity::warning,
                        .object = Object::of_node(node),
                        .evidence = "runs no member of the stream coordinator, so streams survive fewer node failures",
-                       .remedy = k_restore_coordinator,
+                       .remedy = restore_coordinator(),
                        .cause = "node " + node});
     }
 }

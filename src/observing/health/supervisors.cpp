@@ -1,5 +1,6 @@
 #include "health/supervisors.hpp"
 
+#include "base/advice.hpp"
 #include "config/configuration.hpp"
 #include "health/gap_reasons.hpp"
 #include "runner/make.hpp"
@@ -212,7 +213,7 @@ std::optional<runner::Readiness> exclusion_of(std::string const& pod, runner::St
                              .is_unselected = true,
                              .reason = fmt::format("Service {} selects {}", service.name,
                                                    has_none ? "no pod" : "only pod " + service.only_pod),
-                             .status_command = "rmqha failover recover --cluster --dry-run"};
+                             .status_command = base::command("rmqha failover recover --cluster --dry-run")};
 }
 
 Gap const* readiness_gap(Snapshot const& snapshot)

@@ -1,5 +1,6 @@
 #include "health/unreached.hpp"
 
+#include "base/advice.hpp"
 #include "base/secret_source.hpp"
 #include "health/report.hpp"
 
@@ -21,7 +22,7 @@ std::optional<base::Error> why_not_reached(Snapshot const& snapshot)
     bool denied = false;
     bool in_time = false;
     std::vector<std::pair<std::string, std::string>> reasons; // and who has it
-    std::string hint;
+    base::Advice hint;
     std::set<base::ExitCode> codes;
     for (Node const& node : snapshot.nodes) {
         if (node.address.empty()) {
@@ -66,8 +67,8 @@ std::optional<base::Error> why_not_reached(Snapshot const& snapshot)
     auto const whom = snapshot.nodes.size() == 1 ? "the node" : fmt::format("any of {} nodes", snapshot.nodes.size());
     return base::Error(code, fmt::format("cannot reach {}: {}", whom, why),
                        hint.empty()
-                           ? "Check the addresses in --node or the context. If all nodes are down, start them: "
-                             "rmqha failover recover --cluster"
+                           ? "Check the addresses in --node or the context. If all nodes are down, start them: " +
+                                 base::command("rmqha failover recover --cluster")
                            : hint)
         .at_unreached(snapshot.nodes.empty() ? "" : snapshot.nodes.front().address);
 }

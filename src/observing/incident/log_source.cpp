@@ -95,7 +95,7 @@ public:
             m_files = m_places.log_is_output ? std::vector<LogFile>{} : files_in(output_of(listing_command(m_places)));
             auto input = m_places.log_is_output ? input_of(m_places.log, joined({file({m_places.log, m_extent.bytes})}))
                                                 : from_files();
-            input.container = {.status_command = m_places.status_command};
+            input.container = {.status_command = base::shell_command(m_places.status_command)};
             return {input};
         }
         if (!m_places.log_is_journal || m_extent.with_output) {

@@ -51,7 +51,7 @@ std::string reason_of(Blockage const& blockage)
     return fmt::format("does not find {}: epmd at \"{}\" does not know it", blockage.peer, host);
 }
 
-std::string remedy_of(Blockage const& blockage)
+base::Advice remedy_of(Blockage const& blockage)
 {
     auto const here = host_of(blockage.node);
     auto const there = host_of(blockage.peer);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "runner/runner.hpp"
 
 namespace rmqha::incident {
@@ -16,7 +17,7 @@ struct Blockage {
 
 /// Both are about Blockage::node, without naming it first. Pure.
 std::string reason_of(Blockage const& blockage);
-std::string remedy_of(Blockage const& blockage);
+base::Advice remedy_of(Blockage const& blockage);
 
 struct Reach {
     std::vector<Blockage> blockages{};

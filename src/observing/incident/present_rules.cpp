@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "incident/present.hpp"
 #include "logs/cause_rules.hpp"
 #include "logs/words.hpp"
@@ -31,7 +32,7 @@ Cause node_down(Present const& now, logs::Time time)
     if (auto const words = logs::first_words(now.last_words, 400); !words.empty()) {
         cause.evidence.push_back("its last output: " + words);
     }
-    cause.remedy = "rmqha failover recover " + now.node;
+    cause.remedy = base::command("rmqha failover recover {}", now.node);
     return cause;
 }
 
@@ -40,7 +41,7 @@ void add_alarm(std::vector<Cause>& causes, Cause alarm, std::string const& resou
     if (std::ranges::count(causes, alarm.code, &Cause::code) == 0) {
         alarm.summary = fmt::format("{} has a {} alarm, which blocks all publishers", alarm.nodes.front(), resource);
         alarm.evidence = {"the node reports it now; it began before the time that was read"};
-        alarm.remedy = "see what takes the space, and how to free it: rmqha monitor usage";
+        alarm.remedy = "see what takes the space, and how to free it: " + base::command("rmqha monitor usage");
         causes.push_back(std::move(alarm));
     }
 }
@@ -51,7 +52,7 @@ void blame_network(std::vector<Cause>& causes, Present const& one, logs::Time no
     std::erase_if(causes,
                   [&](Cause const& cause) { return cause.code == "PEERS-MISSING" && cause.nodes.front() == one.node; });
     auto const& first = one.blockages.front();
-    auto remedy = remedy_of(first);
+    auto remedy = remedy_of(first).text();
     remedy.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(remedy.front())));
     causes.insert(causes.begin(), {.code = "PEER-UNREACHABLE",
                                    .first = now,

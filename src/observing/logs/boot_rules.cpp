@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "logs/cause_rules.hpp"
 #include "logs/words.hpp"
 #include "release/releases.hpp"
@@ -74,19 +75,18 @@ std::string upgrade_path_text()
 }
 
 /// How a node starts without the others, by release: Mnesia up to 4.2, Khepri from 4.0.
-std::string forced_boot(Case const& the_case, std::string const& node)
+base::Advice forced_boot(Case const& the_case, std::string const& node)
 {
     auto const version = release::parse_version(the_case.version_of(node));
     if (version && !release::has(*version, release::Feature::mnesia)) {
-        return fmt::format(
-            "rabbitmqctl force_standalone_khepri_boot on {} (on one node only, while that node is waiting to boot)",
-            node);
+        return base::advice("{} on {} (on one node only, while that node is waiting to boot)",
+                            base::command("rabbitmqctl force_standalone_khepri_boot"), node);
     }
-    auto const text = fmt::format("rabbitmqctl force_boot on {}", node);
+    auto const text = base::advice("{} on {}", base::command("rabbitmqctl force_boot"), node);
     return version && !release::has(*version, release::Feature::supported_khepri)
                ? text
-               : text + " (with Khepri, rabbitmqctl force_standalone_khepri_boot, on one node only, while that node is "
-                        "waiting to boot)";
+               : text + base::advice(" (with Khepri, {}, on one node only, while that node is waiting to boot)",
+                                     base::command("rabbitmqctl force_standalone_khepri_boot"));
 }
 
 /// Downgrades after which the node did not serve with that older release.
@@ -129,10 +129,9 @@ Causes database_corrupt(Case const& the_case)
     return by_node(the_case, {Kind::database_corrupt}, "DATABASE-CORRUPT",
                    [&](Cause& cause, std::string const& node, auto const& /*episodes*/) {
                        cause.summary = fmt::format("{} cannot read its own database", node);
-                       cause.remedy =
-                           fmt::format("if the other nodes are healthy, replace its data with theirs: rmqha failover "
-                                       "recover {}; otherwise restore its data directory from a backup",
-                                       node);
+                       cause.remedy = base::advice("if the other nodes are healthy, replace its data with theirs: {}; "
+                                                   "otherwise restore its data directory from a backup",
+                                                   base::command("rmqha failover recover {}", node));
                        add_outcome(the_case, cause, node);
                    });
 }
@@ -203,7 +202,8 @@ Causes boot_unfinished(Case const& the_case)
         [&](Cause& cause, std::string const& node, auto const& episodes) {
             cause.certainty = Certainty::probable;
             cause.summary = fmt::format("{} began to start RabbitMQ, and its log does not say that it has finished", node);
-            cause.remedy = "many or long queues can take minutes to recover. If its log and CPU stay quiet: rmqha failover recover " + node;
+            cause.remedy = "many or long queues can take minutes to recover. If its log and CPU stay quiet: " +
+                           base::command("rmqha failover recover {}", node);
             if (std::ranges::any_of(reasons, [&](Episode const* reason) {
                     return reason->node == episodes.back()->node && reason->last >= episodes.back()->first;
                 })) {
@@ -218,10 +218,10 @@ void blame_cookie_on(Cause& cause, std::string const& node)
 {
     std::erase(cause.nodes, node);
     cause.summary = fmt::format("{} has a different Erlang cookie from {}", node, fmt::join(cause.nodes, ", "));
-    cause.remedy = fmt::format(
-        "rmqha failover recover {0}; or manually: copy the cookie of the others to {0} (.erlang.cookie in the home "
-        "directory of its user, mode 0400; the banner in its log shows home dir and cookie hash) and restart it",
-        node);
+    cause.remedy =
+        base::advice("{}; or manually: copy the cookie of the others to {} (.erlang.cookie in the home directory of "
+                     "its user, mode 0400; the banner in its log shows home dir and cookie hash) and restart it",
+                     base::command("rmqha failover recover {}", node), node);
     cause.nodes.push_back(node);
 }
 
@@ -280,10 +280,9 @@ Causes feature_flag_missing(Case const& the_case)
                 "{} cannot start this RabbitMQ release: required feature flags were not enabled before the upgrade: {}",
                 node, listed(subjects(episodes)));
             cause.remedy =
-                fmt::format("its data is intact. Reinstall the previous release on {} and start it. When all nodes are "
-                            "running: rmqha cluster enable-flags. Then upgrade one series at a time ({}), "
-                            "and run that command after each",
-                            node, upgrade_path_text());
+                base::advice("its data is intact. Reinstall the previous release on {} and start it. When all nodes "
+                             "are running: {}. Then upgrade one series at a time ({}), and run that command after each",
+                             node, base::command("rmqha cluster enable-flags"), upgrade_path_text());
             add_outcome(the_case, cause, node);
         });
 }
@@ -306,9 +305,9 @@ Causes release_downgraded(Case const& the_case)
                 add_evidence(cause, evidence_of(the_case, *failed));
             }
         }
-        cause.remedy = fmt::format("install RabbitMQ {1} on {0} again, and start it. If it still does not boot and the "
-                                   "other nodes are healthy: rmqha failover recover {0}",
-                                   node, newer);
+        cause.remedy = base::advice("install RabbitMQ {} on {} again, and start it. If it still does not boot and the "
+                                    "other nodes are healthy: {}",
+                                    newer, node, base::command("rmqha failover recover {}", node));
         add_outcome(the_case, cause, node);
         causes.push_back(std::move(cause));
     }
@@ -352,14 +351,15 @@ Causes cluster_disagrees(Case const& the_case)
                        cause.summary = fmt::format(
                            "{} belongs to a cluster that no longer knows it: it was removed, or {} was reset", node,
                            listed(peers));
-                       cause.remedy = fmt::format(
-                           "if {1} was reset, keep {0}, which may have the only data left, and let {1} join it. If {0} "
-                           "was removed, let it join again, which loses its own data: rmqha failover recover {0}",
-                           node, peer);
+                       cause.remedy =
+                           base::advice("if {} was reset, keep {}, which may have the only data left, and let {} join "
+                                        "it. If {} was removed, let it join again, which loses its own data: {}",
+                                        peer, node, peer, node, base::command("rmqha failover recover {}", node));
                        if (peer == node) { // it has passed on what its peer said
                            cause.summary = node + " has started without its data, while its cluster still counts it";
-                           cause.remedy = "check that its data directory is in place, and restart it. If the data is "
-                                          "gone: rmqha failover recover " + node;
+                           cause.remedy =
+                               "check that its data directory is in place, and restart it. If the data is gone: " +
+                               base::command("rmqha failover recover {}", node);
                        }
                        for (auto const* const other : the_case.of({Kind::node_removed, Kind::node_reset})) {
                            if (cause.evidence.size() < k_most_evidence + 2 && other->first <= cause.first) {
@@ -383,9 +383,9 @@ Causes peers_missing(Case const& the_case)
                 cause.code = "CLUSTER-DISAGREES"; // a member of Khepri is not told that it is none any more
                 cause.summary = fmt::format("{} waits for a cluster that it was removed from", node);
                 cause.evidence.insert(cause.evidence.begin(), evidence_of(the_case, *removed));
-                cause.remedy = fmt::format("let it join again as a new node: rmqha failover recover {} (data that "
-                                           "exists only on this node is lost)",
-                                           node);
+                cause.remedy =
+                    base::advice("let it join again as a new node: {} (data that exists only on this node is lost)",
+                                 base::command("rmqha failover recover {}", node));
                 return;
             }
             cause.certainty = gave_up ? Certainty::certain : Certainty::probable;
@@ -396,9 +396,9 @@ Causes peers_missing(Case const& the_case)
                 ready != nullptr
                     ? std::string(
                           "no action: it is running again. Next time, start the nodes in the reverse order of stopping")
-                    : fmt::format("start all nodes, beginning with the one that stopped last: rmqha failover recover "
-                                  "--cluster. Only if the others are lost for good: {}",
-                                  forced_boot(the_case, node));
+                    : base::advice("start all nodes, beginning with the one that stopped last: {}. Only if the others "
+                                   "are lost for good: {}",
+                                   base::command("rmqha failover recover --cluster"), forced_boot(the_case, node));
             add_outcome(the_case, cause, node);
         });
     return causes;
@@ -428,16 +428,19 @@ Causes boot_failed(Case const& the_case)
     for (auto const& [node, episodes] : nodes) {
         auto cause = cause_of(the_case, "BOOT-FAILED", Certainty::certain, episodes);
         cause.summary = fmt::format("{} failed to boot: {}", node, episodes.back()->detail);
-        cause.remedy = episodes.back()->detail.find("eacces") != std::string::npos
-                           ? "give RabbitMQ's user access to that file and its directory, then: rmqha failover recover " + node
-                           : fmt::format("check its log around {} for the whole error", moment_text(episodes.back()->last));
+        cause.remedy =
+            episodes.back()->detail.find("eacces") != std::string::npos
+                ? "give RabbitMQ's user access to that file and its directory, then: " +
+                      base::command("rmqha failover recover {}", node)
+                : fmt::format("check its log around {} for the whole error", moment_text(episodes.back()->last));
         auto settings = the_case.of({Kind::setting_refused});
         std::erase_if(settings, [&, &last = *episodes.back()](Episode const* one) {
             return one->node != last.node || one->last < last.last - k_same_boot;
         });
         if (!settings.empty()) {
             cause.summary = fmt::format("{} does not start with the setting {}", node, listed(subjects(settings)));
-            cause.remedy = "correct or remove that in its rabbitmq.conf or conf.d, then: rmqha failover recover " + node;
+            cause.remedy = "correct or remove that in its rabbitmq.conf or conf.d, then: " +
+                           base::command("rmqha failover recover {}", node);
         }
         add_outcome(the_case, cause, node);
         causes.push_back(std::move(cause));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "logs/reader.hpp"
 #include "logs/repeats.hpp"
 #include "logs/timeline.hpp"
@@ -27,7 +28,7 @@ struct Cause {
     std::vector<std::string> nodes;    ///< those at which to look
     std::string summary;               ///< what happened
     std::vector<std::string> evidence; ///< what that is taken from, and what came of it
-    std::string remedy;                ///< a command where there is one
+    base::Advice remedy;               ///< a command where there is one
 };
 
 /// What the rules judge. References stay the caller's.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "logs/reader.hpp"
 #include "logs/repeats.hpp"
 
@@ -18,7 +19,7 @@ struct ClientError {
     Repeat repeat;
     std::string vhost{}; ///< empty: the log does not say
     std::string queue{}; ///< the one that it names, if any
-    std::string remedy{};
+    base::Advice remedy{};
     bool may_be_intended = false; ///< healthy clients cause it, too
     bool goes_on = false;         ///< it has come again and again, and is not overdue
 

@@ -1,5 +1,5 @@
+#include "base/advice.hpp"
 #include "logs/cause_rules.hpp"
-
 #include "logs/refusals.hpp"
 #include "release/features.hpp"
 
@@ -46,7 +46,7 @@ std::vector<Episode const*> sieved(std::vector<Episode const*> episodes,
 }
 
 /// A cause for episodes of a kind that alone means little, when there are many of it.
-Causes many(Case const& the_case, Kind kind, char const* code, std::string const& summary, std::string remedy)
+Causes many(Case const& the_case, Kind kind, char const* code, std::string const& summary, base::Advice remedy)
 {
     auto const episodes = sieved(the_case.of({kind}), [&](Episode const& episode) {
         return episode.times >= k_many && !the_case.unrest_throughout(episode); // nodes that fail cut connections
@@ -138,8 +138,8 @@ Causes handshakes_unfinished(Case const& the_case)
     return many(the_case, Kind::handshake_timeout, "HANDSHAKES-UNFINISHED",
                 "a client connected but did not log in in time: a health check that only opens the port, a client with "
                 "another protocol, or an overloaded node",
-                "find out which clients use these addresses; have health checks use AMQP, or point them at rmqha "
-                "monitor serve");
+                "find out which clients use these addresses; have health checks use AMQP, or point them at " +
+                    base::command("rmqha monitor serve"));
 }
 
 Causes negotiation_refused(Case const& the_case)

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "logs/cause_rules.hpp"
 #include "logs/words.hpp"
 
@@ -15,15 +16,15 @@ using namespace std::chrono_literals;
 namespace {
 
 /// Where to look for the reason why the node's process ended.
-std::string exit_reason_hint(Case const& the_case, std::string const& node)
+base::Advice exit_reason_hint(Case const& the_case, std::string const& node)
 {
     if (auto const* const container = the_case.container_of(node)) {
         return container->out_of_memory
-                   ? fmt::format("raise the memory limit of its container, or lower vm_memory_high_watermark; to see "
-                                 "the limit: {}",
-                                 container->status_command)
-                   : fmt::format("check the last exit code and the events of its container: {}",
-                                 container->status_command);
+                   ? base::advice("raise the memory limit of its container, or lower vm_memory_high_watermark; to see "
+                                  "the limit: {}",
+                                  container->status_command)
+                   : base::advice("check the last exit code and the events of its container: {}",
+                                  container->status_command);
     }
     return fmt::format("on the host of {}, check: journalctl -k | grep -i -E 'oom|killed'; the log of its service or "
                        "container; erl_crash.dump in the log directory; last -x for a restart of the host",
@@ -111,11 +112,11 @@ Causes node_silent(Case const& the_case)
             }
         }
         auto const* const container = the_case.container_of(loss->node);
-        cause.remedy = fmt::format("check whether it is running and, if not, why ({}); then: rmqha failover recover {}",
-                                   container != nullptr ? container->status_command
-                                                        : "the status of its service or container; journalctl -k, "
-                                                          "\"Killed process\"",
-                                   loss->node);
+        cause.remedy = base::advice("check whether it is running and, if not, why ({}); then: {}",
+                                    container != nullptr ? container->status_command
+                                                         : "the status of its service or container; journalctl -k, "
+                                                           "\"Killed process\"",
+                                    base::command("rmqha failover recover {}", loss->node));
         causes.push_back(std::move(cause));
     }
     return causes;
@@ -200,7 +201,8 @@ Causes node_stopped(Case const& the_case)
         for (auto const* const loss : losses) {
             add_evidence(cause, loss_text(*loss));
         }
-        cause.remedy = "no action if this was planned; next time, check first: rmqha failover can-stop " + node;
+        cause.remedy = "no action if this was planned; next time, check first: " +
+                       base::command("rmqha failover can-stop {}", node);
         causes.push_back(std::move(cause));
     }
     return causes;

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "logs/cause_rules.hpp"
 #include "logs/words.hpp"
 
@@ -55,9 +56,13 @@ std::vector<Loss const*> losses_in(Case const& the_case, Separation const& separ
 }
 
 /// The commands that restart these nodes, one after the other.
-std::string restart_of(std::vector<std::string> const& nodes)
+base::Advice restart_of(std::vector<std::string> const& nodes)
 {
-    return fmt::format("rmqha failover recover {}", fmt::join(nodes, "; rmqha failover recover "));
+    std::vector<base::Advice> commands;
+    for (auto const& node : nodes) {
+        commands.push_back(base::command("rmqha failover recover {}", node));
+    }
+    return base::joined(commands, "; ");
 }
 
 } // namespace
@@ -82,10 +87,9 @@ Causes node_hung(Case const& the_case)
                 }
             }
         }
-        cause.remedy =
-            "find what froze it: a virtual machine that was suspended, moved or snapshotted, a frozen container, or a "
-            "host that swaps or waits for its disk. If the cluster is still partitioned: rmqha failover recover " +
-            loss->node;
+        cause.remedy = "find what froze it: a virtual machine that was suspended, moved or snapshotted, a frozen "
+                       "container, or a host that swaps or waits for its disk. If the cluster is still partitioned: " +
+                       base::command("rmqha failover recover {}", loss->node);
         causes.push_back(std::move(cause));
     }
     return causes;
@@ -132,14 +136,15 @@ Causes network_partition(Case const& the_case)
         if (!separation.confirmed || aftermath.healed) {
             cause.remedy = look;
         } else if (partial) {
-            cause.remedy = "compare the nodes' views (rmqha monitor views) and restart the separated nodes, one by "
-                           "one: rmqha failover recover NODE. Then " +
-                           look;
+            cause.remedy =
+                base::advice("compare the nodes' views ({}) and restart the separated nodes, one by one: {}. Then ",
+                             base::command("rmqha monitor views"), base::command("rmqha failover recover NODE")) +
+                look;
         } else {
             cause.remedy =
-                fmt::format("unless partitions heal automatically (cluster_partition_handling), restart the nodes of "
-                            "the side whose changes you can afford to lose, for example: {}. Then {}",
-                            restart_of(sides.back()), look);
+                base::advice("unless partitions heal automatically (cluster_partition_handling), restart the nodes of "
+                             "the side whose changes you can afford to lose, for example: {}. Then {}",
+                             restart_of(sides.back()), look);
         }
         causes.push_back(std::move(cause));
     }
@@ -166,9 +171,9 @@ Causes started_apart(Case const& the_case)
         for (auto const* const told : aftermath_of(the_case, separation).told) {
             add_evidence(cause, evidence_of(the_case, *told));
         }
-        cause.remedy = fmt::format("choose the side to keep and restart the nodes of the other, for example: {}. Then "
-                                   "check that all nodes see each other: rmqha monitor views",
-                                   restart_of(sides.back()));
+        cause.remedy = base::advice("choose the side to keep and restart the nodes of the other, for example: {}. Then "
+                                    "check that all nodes see each other: {}",
+                                    restart_of(sides.back()), base::command("rmqha monitor views"));
         causes.push_back(std::move(cause));
     }
     return causes;
@@ -193,8 +198,8 @@ Causes minority_paused(Case const& the_case)
     auto cause = cause_of(the_case, "MINORITY-PAUSED", Certainty::certain, alone);
     cause.summary = fmt::format("{} stopped serving: not enough other nodes were left (cluster_partition_handling)",
                                 joined(cause.nodes));
-    cause.remedy = "bring the other nodes back; it then resumes by itself. Before you stop nodes, check: rmqha "
-                   "failover can-stop NODE";
+    cause.remedy = "bring the other nodes back; it then resumes by itself. Before you stop nodes, check: " +
+                   base::command("rmqha failover can-stop NODE");
     return {cause};
 }
 

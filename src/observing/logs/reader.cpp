@@ -116,8 +116,9 @@ void LogReader::end()
     if (auto const problem = m_decoder.problem(); !problem.empty()) {
         fail(ExitCode::data, problem);
         if (auto const tool = m_decoder.tool(); !tool.empty()) {
-            m_problem->hint = fmt::format("Unpack it first: {} {} | rmqha failover diagnose -", tool,
-                                          m_input.path == "-" ? "FILE" : m_input.path);
+            m_problem->hint =
+                base::advice("Unpack it first: {} {} | {}", tool, m_input.path == "-" ? "FILE" : m_input.path,
+                             base::command("rmqha failover diagnose -"));
         }
     } else if (m_input.reaches_back) {
         return;

@@ -27,7 +27,7 @@ using Fetch = std::function<std::string(base::TimePoint deadline, base::Stop con
 
 /// The container or pod whose output a log is.
 struct ContainerInfo {
-    std::string status_command; ///< "kubectl describe pod mq-0"
+    base::Advice status_command; ///< "kubectl describe pod mq-0"
     bool out_of_memory = false; ///< why it exited the last time, which no log shows
 };
 
@@ -46,7 +46,7 @@ struct LogInput {
 struct LogProblem {
     base::ExitCode code = base::ExitCode::data;
     std::string reason; ///< "no such file", "not a log of RabbitMQ"
-    std::string hint{}; ///< what to do; empty: nothing special
+    base::Advice hint{}; ///< what to do; empty: nothing special
     bool whole = false; ///< the reason says which log it is about
 };
 

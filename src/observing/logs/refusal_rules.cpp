@@ -1,4 +1,5 @@
 // Why the broker refuses clients.
+#include "base/advice.hpp"
 #include "base/certificate_remedies.hpp"
 #include "logs/cause_rules.hpp"
 #include "logs/refusals.hpp"
@@ -16,16 +17,16 @@ constexpr std::uint64_t k_persistent = 10; ///< times, for what also happens in 
 struct Reason {
     std::array<std::string_view, 3> marks; ///< any of them is in the broker's text
     std::string_view summary;
-    std::string_view remedy;
+    base::Advice remedy;
     Certainty certainty = Certainty::certain; ///< only where the broker's text allows no other reading
 };
 
 /// The first that fits counts; the last fits all.
-constexpr std::array k_reasons{
+std::array const k_reasons{
     Reason{{"inequivalent arg"},
            "clients declare a queue or exchange differently from the one that exists",
-           "make the clients declare it with the same arguments, or passively. To change the type of a queue: rmqha "
-           "queue migrate"},
+           "make the clients declare it with the same arguments, or passively. To change the type of a queue: " +
+               base::command("rmqha queue migrate")},
     Reason{{"exchange type"},
            "clients declare an exchange of a type that the broker does not have",
            "enable the plugin for that type on all nodes, in a build for this release of RabbitMQ"},
@@ -44,17 +45,19 @@ constexpr std::array k_reasons{
            "have them set the prefetch for each consumer"},
     Reason{{"limit (", "maximum allowed", "queue limit in "},
            "a limit of a vhost, user or node is reached",
-           "see who takes the connections or queues: rmqha monitor usage; then close them, or raise the limit"},
+           base::advice("see who takes the connections or queues: {}; then close them, or raise the limit",
+                        base::command("rmqha monitor usage"))},
     Reason{{"' is down"},
            "a vhost is down on a node",
-           "find out why, and start it again: rmqha failover recover --cluster"},
+           "find out why, and start it again: " + base::command("rmqha failover recover --cluster")},
     Reason{{"access to vhost", "refused for user", "HTTP access denied"},
            "users lack a permission or a tag",
-           "grant what they need, or correct their user name and vhost; to see what they have: rmqha setup list "
-           "permissions"},
+           "grant what they need, or correct their user name and vhost; to see what they have: " +
+               base::command("rmqha setup list permissions")},
     Reason{{"resource_locked", "in exclusive use"},
            "clients use a queue that is exclusive to another connection or consumer",
-           "give each client a queue of its own, or wait until the old connection has closed: rmqha client list"},
+           "give each client a queue of its own, or wait until the old connection has closed: " +
+               base::command("rmqha client list")},
     Reason{{"not_found: no queue", "not_found: no exchange"},
            "clients use a queue or exchange that does not exist",
            "declare it before these clients start, or correct their name and vhost"},
@@ -85,7 +88,7 @@ constexpr std::array k_reasons{
     // With TLS 1.3 the broker cannot read the client's alert.
     Reason{{"bad_record_mac", "Bad Record MAC", "says the client"},
            "clients reject the broker's TLS certificate, and the log does not say why",
-           "see what they object to: rmqha cluster tls check",
+           "see what they object to: " + base::command("rmqha cluster tls check"),
            Certainty::probable},
     Reason{{"Certificate required"},
            "clients have no TLS certificate, and the broker requires one",
@@ -93,7 +96,8 @@ constexpr std::array k_reasons{
     Reason{
         {"TLS handshake"},
         "TLS handshakes fail: the broker does not trust the client's certificate, or they share no version or cipher",
-        "check the client's certificate against ssl_options.cacertfile, and its TLS versions: rmqha cluster tls check",
+        "check the client's certificate against ssl_options.cacertfile, and its TLS versions: " +
+            base::command("rmqha cluster tls check"),
         Certainty::probable},
     Reason{{""},
            "the broker closes channels or connections of clients with an error",
@@ -121,7 +125,7 @@ Cause cause_of_refusals(Case const& the_case, std::vector<Repeat const*> const& 
                 .certainty = reason.certainty,
                 .first = refusals.front()->first,
                 .last = refusals.front()->last,
-                .remedy = std::string(reason.remedy)};
+                .remedy = reason.remedy};
     std::set<std::string> nodes;
     std::uint64_t times = 0;
     for (auto const* const refusal : refusals) {
@@ -166,9 +170,9 @@ std::string clients_text(Repeat const& refusal)
     return text + (clients.size() > k_named ? ", ..." : "");
 }
 
-std::string remedy_for_refusal(std::string const& text)
+base::Advice remedy_for_refusal(std::string const& text)
 {
-    return std::string(k_reasons.at(reason_of(text)).remedy);
+    return k_reasons.at(reason_of(text)).remedy;
 }
 
 bool may_be_intended(std::string const& text)

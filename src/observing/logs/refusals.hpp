@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "logs/repeats.hpp"
 
 #include <string>
@@ -13,7 +14,7 @@ inline constexpr char const* k_other_protocol = "another protocol on the AMQP po
 inline constexpr char const* k_limit_the_prefetch =
     "give these consumers a prefetch limit (basic.qos): without one, the broker sends more than a busy consumer reads";
 
-std::string remedy_for_refusal(std::string const& text);
+base::Advice remedy_for_refusal(std::string const& text);
 
 /// Whether healthy clients cause it again and again: by asking whether a queue exists, waiting for an exclusive one, or
 /// probing the port.

@@ -1,3 +1,4 @@
+#include "base/advice.hpp"
 #include "logs/cause_rules.hpp"
 
 #include <fmt/format.h>
@@ -35,7 +36,7 @@ std::map<std::string, Alarms> alarms_of(Case const& the_case, Kind set, Kind cle
 }
 
 Causes alarm_causes(Case const& the_case, std::map<std::string, Alarms> const& nodes, Kind figures, char const* code,
-                    char const* what, char const* remedy)
+                    char const* what, base::Advice const& remedy)
 {
     Causes causes;
     for (auto const& [node, alarms] : nodes) {
@@ -65,7 +66,7 @@ Causes alarm_causes(Case const& the_case, std::map<std::string, Alarms> const& n
 
 /// One cause for all episodes of these kinds.
 Causes simple(Case const& the_case, std::initializer_list<Kind> kinds, char const* code, std::string summary,
-              std::string remedy)
+              base::Advice remedy)
 {
     auto const episodes = the_case.of(kinds);
     if (episodes.empty()) {
@@ -83,22 +84,25 @@ Causes memory_alarm(Case const& the_case)
 {
     return alarm_causes(the_case, alarms_of(the_case, Kind::memory_alarm, Kind::memory_cleared), Kind::memory_used,
                         "MEMORY-ALARM", "memory alarm",
-                        "find what takes the memory, and how to free it: rmqha monitor usage");
+                        "find what takes the memory, and how to free it: " + base::command("rmqha monitor usage"));
 }
 
 Causes disk_alarm(Case const& the_case)
 {
-    return alarm_causes(the_case, alarms_of(the_case, Kind::disk_alarm, Kind::disk_cleared), Kind::disk_free,
-                        "DISK-ALARM", "disk alarm",
-                        "free disk space: old logs, crash dumps, or the largest queues: rmqha monitor usage; or use a larger disk");
+    return alarm_causes(
+        the_case, alarms_of(the_case, Kind::disk_alarm, Kind::disk_cleared), Kind::disk_free, "DISK-ALARM",
+        "disk alarm",
+        base::advice("free disk space: old logs, crash dumps, or the largest queues: {}; or use a larger disk",
+                     base::command("rmqha monitor usage")));
 }
 
 Causes descriptors_out(Case const& the_case)
 {
     return simple(the_case, {Kind::files_alarm, Kind::files_out, Kind::files_short}, "FILE-DESCRIPTORS",
                   "a node ran out of file descriptors: connections and files fail, and a boot can hang",
-                  "raise the limit (LimitNOFILE=65536 or more for the service; rabbitmqctl status shows the current "
-                  "one) and restart the node; to see what takes them: rmqha monitor usage");
+                  base::advice("raise the limit (LimitNOFILE=65536 or more for the service; {} shows the current one) "
+                               "and restart the node; to see what takes them: {}",
+                               base::command("rabbitmqctl status"), base::command("rmqha monitor usage")));
 }
 
 Causes messages_lost(Case const& the_case)
@@ -113,8 +117,9 @@ Causes mirrors_unsynchronised(Case const& the_case)
     auto causes =
         simple(the_case, {Kind::mirrors_stopped}, "MIRRORS-UNSYNCHRONISED",
                "mirrored queues stopped because none of their mirrors was synchronised when the leader's node stopped",
-               "start that node again: it has the messages. Then synchronise the mirrors (rmqha queue sync), or "
-               "better, use quorum queues");
+               base::advice("start that node again: it has the messages. Then synchronise the mirrors ({}), or better, "
+                            "use quorum queues",
+                            base::command("rmqha queue sync")));
     auto const promoted = the_case.of({Kind::mirror_promoted});
     if (!promoted.empty()) {
         auto cause = cause_of(the_case, "MIRROR-PROMOTED", Certainty::possible, promoted);
@@ -129,10 +134,10 @@ Causes mirrors_unsynchronised(Case const& the_case)
 
 Causes queue_not_replicated(Case const& the_case)
 {
-    return simple(
-        the_case, {Kind::queue_unreachable}, "QUEUE-NOT-REPLICATED",
-        "queues with a single replica were unavailable while their node was down",
-        "bring that node back; use quorum queues for important messages (rmqha queue declare NAME --type quorum)");
+    return simple(the_case, {Kind::queue_unreachable}, "QUEUE-NOT-REPLICATED",
+                  "queues with a single replica were unavailable while their node was down",
+                  base::advice("bring that node back; use quorum queues for important messages ({})",
+                               base::command("rmqha queue declare NAME --type quorum")));
 }
 
 Causes elections(Case const& the_case)
@@ -152,8 +157,8 @@ Causes elections(Case const& the_case)
     cause.summary = "leaders were re-elected repeatedly though no node was lost: followers did not hear from their "
                     "leader in time, as with slow disks or busy schedulers";
     cause.remedy =
-        "check disk latency (iostat -x) and CPU steal on the nodes at that time; spread the leaders (rmqha queue "
-        "rebalance)";
+        base::advice("check disk latency (iostat -x) and CPU steal on the nodes at that time; spread the leaders ({})",
+                     base::command("rmqha queue rebalance"));
     return {cause};
 }
 

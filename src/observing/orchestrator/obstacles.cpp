@@ -26,9 +26,9 @@ std::optional<Obstacle> renaming(std::string const& node, runner::Container cons
     return Obstacle{
         Obstacle::Kind::renamed, node,
         fmt::format("its container was created again with the host name {}, and runs a new, empty node", now),
-        fmt::format("if the container has the same volume, the data is still there: add \"hostname: {0}\" to "
-                    "its Compose service and run docker compose up -d, or use docker run --hostname {0}",
-                    host)};
+        base::advice("if the container has the same volume, the data is still there: add \"hostname: {}\" to its "
+                     "Compose service and run {}, or use {}",
+                     host, base::command("docker compose up -d"), base::command("docker run --hostname {}", host))};
 }
 
 /// With OrderedReady, the first wanted pod before this one that is not ready; null if there is none.
@@ -140,13 +140,14 @@ std::vector<Obstacle> obstacles_in(Facts const& facts)
     return obstacles;
 }
 
-std::string short_remedy(Obstacle const& obstacle)
+base::Advice short_remedy(Obstacle const& obstacle)
 {
     // Scaling up must not bring back a node that was given up, which only recover knows.
     auto const* const unless = obstacle.kind == Obstacle::Kind::scaled_down ? ", unless the node was given up" : "";
     return obstacle.commands.empty()
                ? obstacle.remedy
-               : obstacle.remedy + unless + "; for the commands: rmqha failover recover --cluster --dry-run";
+               : obstacle.remedy + unless +
+                     "; for the commands: " + base::command("rmqha failover recover --cluster --dry-run");
 }
 
 std::string progress_of(Facts const& facts, std::string const& node)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "orchestrator/remedies.hpp"
 
 // All of it is pure.
@@ -17,7 +18,7 @@ struct Obstacle {
     Kind kind;
     std::string node;
     std::string reason;
-    std::string remedy;
+    base::Advice remedy;
     Lines commands{};        ///< that follow the remedy
     std::string waits_for{}; ///< of a deadlock: the node of that earlier pod
 };
@@ -26,7 +27,7 @@ struct Obstacle {
 std::vector<Obstacle> obstacles_in(Facts const& facts);
 
 /// The remedy in one line. For several commands, it names the command that prints them.
-std::string short_remedy(Obstacle const& obstacle);
+base::Advice short_remedy(Obstacle const& obstacle);
 
 /// What Kubernetes is doing about a node that has no obstacle and does not run yet: "pod mq-1 is being created".
 std::string progress_of(Facts const& facts, std::string const& node);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "policy/export.hpp"
 #include "policy/plan.hpp"
 #include "session/session.hpp"
@@ -29,8 +30,8 @@ void write_rollback(std::string const& path, Exported const& kept);
 
 /// What can be done when only some changes were made, in full sentences.
 struct WaysOut {
-    std::string go_on;
-    std::string undo;
+    base::Advice go_on;
+    base::Advice undo;
 };
 
 /// All changes in their order, each with time of its own unless --deadline was given. Throws Error(partial) when some

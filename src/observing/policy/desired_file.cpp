@@ -122,9 +122,8 @@ ReadOptions with_vhost_of(json const& root, ReadOptions options, DesiredState& s
         throw Error(ExitCode::data,
                     fmt::format("{}: the definitions are for vhost \"{}\", not \"{}\"", options.path, vhost,
                                 options.default_vhost),
-                    fmt::format("Give --vhost {}. To copy its definitions to another vhost, use `rmqha setup apply "
-                                "--to-vhost`.",
-                                base::shell_word(vhost)));
+                    base::advice("Give --vhost {}. To copy its definitions to another vhost, use `{}`.",
+                                 base::shell_word(vhost), base::command("rmqha setup apply --to-vhost")));
     }
     options.default_vhost = vhost;
     state.vhosts.push_back(vhost);

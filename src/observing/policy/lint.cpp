@@ -130,7 +130,7 @@ public:
     std::vector<LintFinding> findings;
 
     /// Returns it, for what is said of queues.
-    LintFinding& add(Policy const& policy, char const* code, std::string text, std::string remedy)
+    LintFinding& add(Policy const& policy, char const* code, std::string text, base::Advice remedy)
     {
         return findings.emplace_back(LintFinding{.code = code,
                                                  .vhost = policy.vhost,
@@ -282,7 +282,7 @@ std::vector<LintFinding> lint(Evaluator const& evaluator, std::vector<PolicyQueu
         auto const problems = problems_of(policy.definition, {.kind = policy.kind, .allow_unknown = true});
         if (!problems.empty()) {
             linter.add(policy, "POLICY-INVALID", fmt::format("{}", fmt::join(problems, "; ")),
-                       "Replace it with `rmqha policy set`.");
+                       base::advice("Replace it with `{}`.", base::command("rmqha policy set")));
         }
     }
     for (auto const& gap : gaps_of(evaluator, queues, evaluator.policies(), checkpoint)) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "policy/effective.hpp"
 #include "policy/plan.hpp"
 #include "policy/targets.hpp"
@@ -21,7 +22,7 @@ struct LintFinding {
     std::string policy; ///< of a tie: the first by name; empty when the queue's own arguments are to blame
     PolicyKind kind = PolicyKind::policy;
     std::string text;
-    std::string remedy;       ///< a full sentence
+    base::Advice remedy;      ///< a full sentence
     std::string queue{};      ///< the first that it is about, where it is about some
     std::size_t queues = 0;   ///< how many it is about
     bool fills_queue = false; ///< see Pitfall

@@ -33,7 +33,7 @@ std::int64_t members_of(Mirroring const& mirroring)
 
 management::PolicyDefinition definition_of(Mirroring const& mirroring)
 {
-    auto const refuse = [](char const* message, char const* hint) {
+    auto const refuse = [](char const* message, base::Advice const& hint) {
         throw base::Error(base::ExitCode::usage, message, hint);
     };
     if (mirroring.mode == "exactly" && !mirroring.params) {
@@ -70,17 +70,17 @@ management::PolicyDefinition definition_of(Mirroring const& mirroring)
     return definition;
 }
 
-std::string quorum_advice(Mirroring const& mirroring, Named const& policy)
+base::Advice quorum_advice(Mirroring const& mirroring, Named const& policy)
 {
     auto const members = members_of(mirroring);
-    auto const cluster = policy.cluster_flags.empty() ? "" : " " + base::shell_line(policy.cluster_flags);
-    return fmt::format(
-        "This broker replicates quorum queues; a queue's type is set when it is declared.\nNew queues:\n"
-        "  rmqha queue declare NAME --type quorum --group-size {0}{4}\n"
-        "or, from clients, the arguments x-queue-type=quorum and x-quorum-initial-group-size={0}.\n"
-        "Members and redeliveries of existing quorum queues:\n"
-        "  rmqha policy set {1} {2} target-group-size={0} delivery-limit={3} --apply-to quorum_queues{4}",
-        members, base::shell_word(policy.name), base::shell_word(policy.pattern), k_usual_delivery_limit, cluster);
+    auto const& cluster = policy.cluster_flags;
+    return base::advice(
+        "This broker replicates quorum queues; a queue's type is set when it is declared.\nNew queues:\n  {}\nor, from "
+        "clients, the arguments x-queue-type=quorum and x-quorum-initial-group-size={}.\nMembers and redeliveries of "
+        "existing quorum queues:\n  {}",
+        base::command("rmqha queue declare NAME --type quorum --group-size {} {}", members, cluster), members,
+        base::command("rmqha policy set {} {} target-group-size={} delivery-limit={} --apply-to quorum_queues {}",
+                      policy.name, policy.pattern, members, k_usual_delivery_limit, cluster));
 }
 
 } // namespace rmqha::policy

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "management/types.hpp"
 
 #include <cstdint>
@@ -30,6 +31,6 @@ struct Named {
     std::string pattern;
     std::vector<std::string> cluster_flags{}; ///< that have the commands work on the same cluster and vhost
 };
-std::string quorum_advice(Mirroring const& mirroring, Named const& policy);
+base::Advice quorum_advice(Mirroring const& mirroring, Named const& policy);
 
 } // namespace rmqha::policy

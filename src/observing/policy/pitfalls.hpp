@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "policy/effective.hpp"
 #include "policy/targets.hpp"
 
@@ -14,7 +15,7 @@ struct Pitfall {
                       ///< POLICY-DEAD-LETTERS
     std::string key;  ///< whose value is to blame: "overflow"
     std::string text;
-    std::string remedy;       ///< a full sentence
+    base::Advice remedy;      ///< a full sentence
     bool fills_queue = false; ///< what it keeps makes the queue refuse messages in the end
 };
 

@@ -1,5 +1,6 @@
 #include "policy/requests.hpp"
 
+#include "base/advice.hpp"
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "base/not_found.hpp"
@@ -166,10 +167,11 @@ void refuse_untaken(std::vector<Change> const& changes, Rules const& rules)
         }
     }
     if (!refusals.empty()) {
-        throw base::Error(
-            base::ExitCode::data, fmt::format("{}", fmt::join(refusals, "; ")),
-            std::string("This broker does not accept it. Nothing was changed; remove it and try again.") +
-                (mirrors ? " Use quorum queues in place of mirrored ones: see `rmqha policy set-ha`." : ""));
+        throw base::Error(base::ExitCode::data, fmt::format("{}", fmt::join(refusals, "; ")),
+                          std::string("This broker does not accept it. Nothing was changed; remove it and try again.") +
+                              (mirrors ? base::advice(" Use quorum queues in place of mirrored ones: see `{}`.",
+                                                      base::command("rmqha policy set-ha"))
+                                       : ""));
     }
 }
 

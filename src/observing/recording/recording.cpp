@@ -70,7 +70,8 @@ std::optional<Time> time_of(std::string const& text)
 [[noreturn]] void refuse(std::filesystem::path const& path, std::string const& reason)
 {
     throw Error(ExitCode::data, fmt::format("{}: {}", path.string(), reason),
-                "Use a file written by rmqha monitor record or rmqha monitor status --format json.");
+                base::advice("Use a file written by {} or {}.", base::command("rmqha monitor record"),
+                             base::command("rmqha monitor status --format json")));
 }
 
 constexpr std::size_t k_largest_moment = 128U << 20U;

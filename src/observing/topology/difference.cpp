@@ -269,8 +269,8 @@ void refuse_obstacles(std::vector<Obstacle> const& obstacles, char const* outcom
     auto const others =
         obstacles.size() == 1 ? "" : fmt::format(" (and {})", base::counted(obstacles.size() - 1, "other objection"));
     throw base::Error(base::ExitCode::no, first.text + others,
-                      fmt::format("{} {}{}To go ahead anyway, add --accept {}.", outcome, first.remedy,
-                                  first.remedy.empty() ? "" : " ", fmt::join(keys, " --accept ")));
+                      base::advice("{} {}{}To go ahead anyway, add --accept {}.", outcome, first.remedy,
+                                   first.remedy.empty() ? "" : " ", fmt::join(keys, " --accept ")));
 }
 
 void refuse(std::vector<Difference> const& obstacles)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "topology/model.hpp"
 
 #include <functional>
@@ -24,9 +25,9 @@ std::string_view to_string(Impact impact);
 struct Difference {
     Impact impact = Impact::change;
     Object object;
-    std::string key;      ///< what --accept names: "max-length", "dead-letters", "route"
-    std::string text;     ///< lower case, without the object's name, so that equal ones can be shown once
-    std::string remedy{}; ///< a full sentence, or empty
+    std::string key;       ///< what --accept names: "max-length", "dead-letters", "route"
+    std::string text;      ///< lower case, without the object's name, so that equal ones can be shown once
+    base::Advice remedy{}; ///< a full sentence, or empty
     std::string vhost{};
     std::string change{}; ///< of a setting: `text` without the effect
 
@@ -57,8 +58,8 @@ std::vector<Difference> objections_among(std::vector<Difference> differences,
 /// What keeps a change from being made until --accept names its key.
 struct Obstacle {
     std::string key;
-    std::string text;     ///< with its object
-    std::string remedy{}; ///< a full sentence, or empty
+    std::string text;      ///< with its object
+    base::Advice remedy{}; ///< a full sentence, or empty
 };
 /// The gravest first.
 std::vector<Obstacle> obstacles_of(std::vector<Difference> differences);

@@ -56,7 +56,7 @@ void refuse_pitfalls(std::vector<Difference> const& pitfalls, std::set<std::stri
         if (!is_accepted(one.key, accepted)) {
             throw base::Error(base::ExitCode::no,
                               one.object.kind == Kind::vhost ? one.text : title_of(one.object) + ": " + one.text,
-                              fmt::format("{} To go ahead anyway, add --accept {}.", one.remedy, one.key));
+                              base::advice("{} To go ahead anyway, add --accept {}.", one.remedy, one.key));
         }
     }
 }

@@ -95,15 +95,14 @@ public:
     Cause of_connections(std::uint64_t amount) const
     {
         Cause cause{"connections", amount, "connections and channels",
-                    "close those that are not needed: rmqha client list"};
+                    "close those that are not needed: " + base::command("rmqha client list")};
         if (m_busiest != nullptr) {
             cause.text = fmt::format(R"({} with {}; user "{}" on {} has {} and {})",
                                      base::counted(connections, "connection"), base::counted(m_channels, "channel"),
                                      m_busiest->user, m_busiest->host, base::format_count(m_busiest->connections),
                                      m_busiest->channels ? base::format_count(*m_busiest->channels) : "?");
-            cause.remedy = "have that client close what it no longer needs; to close its connections now: rmqha client "
-                           "close --of-user " +
-                           base::shell_word(m_busiest->user);
+            cause.remedy = "have that client close what it no longer needs; to close its connections now: " +
+                           base::command("rmqha client close --of-user {}", m_busiest->user);
         }
         return cause;
     }
@@ -115,7 +114,7 @@ public:
             families.add(*queue);
         }
         Cause cause{"queues", amount, base::counted(queues.size(), "queue"),
-                    "delete those that are not needed, or add nodes: rmqha queue list"};
+                    "delete those that are not needed, or add nodes: " + base::command("rmqha queue list")};
         if (auto const large = families.of_at_least(k_least_family); !large.empty()) {
             cause.text += fmt::format("; {} {} have no consumers", base::format_count(large.front().count),
                                       large.front().title());
@@ -124,12 +123,12 @@ public:
         return cause;
     }
 
-    std::string flush_command() const
+    base::Advice flush_command() const
     {
         return base::tool_line({"rabbitmqctl", "-n", m_node, "eval", std::string(erlang::k_flush_raft_log.text)});
     }
 
-    std::string gc_command() const { return base::tool_line({"rabbitmqctl", "-n", m_node, "force_gc"}); }
+    base::Advice gc_command() const { return base::tool_line({"rabbitmqctl", "-n", m_node, "force_gc"}); }
 
     std::vector<Queue const*> queues;
     std::uint64_t connections = 0;
@@ -223,16 +222,16 @@ std::vector<Cause> memory_causes(Facts const& facts, std::string const& node)
             {"unacknowledged", binaries(held.bodies) + processes(held.processes),
              fmt::format("unacknowledged messages, such as {} of {}", base::format_count(*queue->unacknowledged),
                          title_of(*queue)),
-             fmt::format("have its consumers acknowledge, with a lower prefetch; to take the messages back now: "
-                         "rmqha client close --vhost {} --queue {}{}",
-                         base::shell_word(queue->key.first), base::shell_word(queue->key.second), then_flush(*queue))});
+             "have its consumers acknowledge, with a lower prefetch; to take the messages back now: " +
+                 base::command("rmqha client close --vhost {} --queue {}", queue->key.first, queue->key.second) +
+                 then_flush(*queue)});
     }
     if (auto const* const queue = ready.largest) {
         causes.push_back(
             {"backlog", binaries(ready.bodies) + processes(ready.processes),
              fmt::format("a backlog, such as {} in {}", base::counted(*queue->ready, "message"), title_of(*queue)),
              "consume its messages, or save them and purge it: " +
-                 flow::queue_command("purge", queue->key, "--save FILE") + then_flush(*queue)});
+                 flow::queue_command("rmqha queue purge --save FILE", queue->key) + then_flush(*queue)});
     }
     causes.push_back(tenants.of_connections(memory[MemoryGroup::connections] + memory[MemoryGroup::channels] +
                                             binaries(tenants.connections * k_socket_buffer)));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "usage/families.hpp"
 
 // All pure. Each list has the largest first.
@@ -18,7 +19,7 @@ struct Cause {
     std::string kind; ///< stable: "backlog", "unacknowledged", "connections", "queues", "write-ahead-log", "binaries"
     std::uint64_t amount = 0; ///< bytes or descriptors; an estimate
     std::string text{};
-    std::string remedy{};
+    base::Advice remedy{};
 };
 
 /// The broker does not say whose the binaries are without a request that is dangerous here. They are put down to the

@@ -44,14 +44,12 @@ std::string Family::title() const
     return fmt::format(R"(queues "{}*" in vhost "{}")", prefix, vhost);
 }
 
-std::string Family::remedy() const
+base::Advice Family::remedy() const
 {
     auto const pattern =
         "^" + base::escaped_pattern(prefix) + (prefix.starts_with("amq.gen-") ? "" : "[0-9a-fA-F]*[0-9]");
-    return fmt::format(
-        "have clients declare them exclusive, or with x-expires; to delete those that are empty and unused: "
-        "rmqha queue delete --vhost {} --pattern {} --if-empty --if-unused",
-        base::shell_word(vhost), base::shell_word(pattern));
+    return "have clients declare them exclusive, or with x-expires; to delete those that are empty and unused: " +
+           base::command("rmqha queue delete --vhost {} --pattern {} --if-empty --if-unused", vhost, pattern);
 }
 
 void Families::add(Queue const& queue)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/advice.hpp"
 #include "usage/facts.hpp"
 
 namespace rmqha::usage {
@@ -13,7 +14,7 @@ struct Family {
 
     /// `queues "reply-*" in vhost "/"`.
     std::string title() const;
-    std::string remedy() const;
+    base::Advice remedy() const;
 };
 
 /// Of the queues that seem to be left behind. Pure.
