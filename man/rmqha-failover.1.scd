@@ -551,7 +551,7 @@ possible steps:
 *grow*
 	Quorum queues and streams get a member on this node if they have fewer than they were declared with, or an even
 	number that was not declared. Those with a single member and no declared size grow only if the node has lost its
-	data, or with *--cluster*.
+	data, or with *--cluster*. A stream without a declared size also grows if only nodes that have lost their data lack it.
 
 *declare*
 	Queues that an earlier step has deleted are declared again, with their bindings.

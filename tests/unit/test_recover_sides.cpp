@@ -1,6 +1,7 @@
 #include "orchestrator/obstacles.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/procedure.hpp"
+#include "recover/replica_decision.hpp"
 #include "recover/rescue.hpp"
 #include "recover/sides.hpp"
 #include "support/catch.hpp"
@@ -480,6 +481,19 @@ TEST_CASE("a queue whose damaged replica costs it the majority goes on from the 
     CHECK(step.commands.front().node == k_a);
     CHECK_THAT(step.loss, Contains("only the damaged replicas have"));
     CHECK(step.lost_queues.size() == 1);
+}
+
+TEST_CASE("a stream grows back onto a fourth node that was given up, and a quorum queue of three does not", "[recover]")
+{
+    using enum recover::ReplicaGroup::Kind;
+    auto facts = test::well_cluster();
+    facts.nodes.push_back(facts.nodes.back());
+    facts.nodes.back().name = "rabbit@d";
+    std::vector<std::string> const members{k_a, k_b, k_c};
+    CHECK(!recover::lacks_member(test::group_on(stream, members, "s"), "rabbit@d", facts, {}));
+    facts.node(k_a).gave_up = {"rabbit@d"};
+    CHECK(recover::lacks_member(test::group_on(stream, members, "s"), "rabbit@d", facts, {}));
+    CHECK(!recover::lacks_member(test::group_on(quorum, members, "q"), "rabbit@d", facts, {}));
 }
 
 TEST_CASE("an empty node is not started while the cluster lacks another member for a majority", "[recover]")

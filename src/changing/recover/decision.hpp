@@ -48,6 +48,7 @@ struct Tried {
     std::set<std::string> renewed;
     std::map<std::pair<std::string, std::string>, int> counts; ///< of the steps that this very process has taken
     procedure::Expectations expectations{};
+    bool completes_single_replicas = false; ///< queues with one replica grow, also onto nodes that have lost nothing
 
     void add(std::string const& code, std::string const& node, std::optional<logs::Time> booted);
     void add(Step const& step, std::optional<logs::Time> booted, procedure::Expectations::Result const& result = {});

@@ -342,7 +342,15 @@ bool lacks_member(ReplicaGroup const& group, std::string const& node, Facts cons
     if (group.declared_size && size <= *group.declared_size) {
         return size < *group.declared_size;
     }
-    return size == 1 ? has_lost_data(node, facts, tried) : size % 2 == 0;
+    if (size == 1) {
+        return has_lost_data(node, facts, tried) || tried.completes_single_replicas;
+    }
+    // By default, a stream has a replica on every node.
+    auto const had_replica = [&](Node const& one) {
+        return group.on(one.name) != nullptr || has_lost_data(one.name, facts, tried);
+    };
+    return size % 2 == 0 ||
+           (group.kind == GroupKind::stream && !group.declared_size && std::ranges::all_of(facts.nodes, had_replica));
 }
 
 std::optional<Decision> step_for_members(Facts const& facts, Tried const& tried)
@@ -362,9 +370,7 @@ std::optional<Decision> step_for_replicas(Facts const& facts, Wanted const& want
     std::stable_partition(nodes.begin(), nodes.end(),
                           [&](std::string const& node) { return has_lost_data(node, facts, tried); });
     auto growing = tried;
-    if (wanted.node.empty()) { // two members are worse than one, so only all nodes together complete any queue
-        growing.renewed.insert(nodes.begin(), nodes.end());
-    }
+    growing.completes_single_replicas = wanted.node.empty(); // two members are worse than one
     return step_for_groups(facts, nodes, growing);
 }
 
