@@ -136,7 +136,7 @@ The applications' queues are declared on one node of the standby; *queue rebalan
 	@help.
 
 *--extra-bcc* _PATTERN_
-	@help. An empty pattern switches it off. See EXTRA_BCC.
+	@help. See EXTRA_BCC.
 
 *--active-uri* _URI_
 	@help. The form is amqp[s]://_HOST_[:_PORT_][?_PARAMETERS_], without login and vhost. It is required if the context uses TLS

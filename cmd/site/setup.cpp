@@ -195,9 +195,10 @@ void add_setup_options(Command command, SiteSetupOptions& options)
                      "copy the messages of the queues that match (default: as before, or all)");
     command.add_text("--pattern", options.setup.queues, "PATTERN", "the same as --queues")
         .excludes(command.option("--queues"));
-    command.add_text("--extra-bcc", options.setup.extra_bcc, "PATTERN",
-                     "copy all messages of the queues that match, also from the default exchange, with an internal "
-                     "option of RabbitMQ; needs a node's host at each site (default: as before, or none)");
+    command.add_text(
+        "--extra-bcc", options.setup.extra_bcc, "PATTERN",
+        "copy all messages of the queues that match, also from the default exchange, with an internal "
+        "option of RabbitMQ; needs a node's host at each site (default: as before, or none); \"\" switches it off");
     command.add_text("--active-uri", options.setup.active_uris, "URI",
                      "address at which the standby reaches a node of the active site; repeatable (default: as before, "
                      "or the context's nodes)");
