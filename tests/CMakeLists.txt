@@ -79,7 +79,7 @@ foreach(case ${RMQHA_CLI_CASES})
 endforeach()
 add_gated_test(cli.reference cli ${CMAKE_CURRENT_SOURCE_DIR}/cli/reference ${PROJECT_SOURCE_DIR} ${RMQHA_PROGRAM})
 
-foreach(name includes completions manual suites contract input habits results)
+foreach(name includes completions manual suites contract input habits results advice)
     add_gated_test(structure.${name} structure ${CMAKE_CURRENT_SOURCE_DIR}/structure/${name} ${PROJECT_SOURCE_DIR} $<TARGET_FILE:rmqha>)
 endforeach()
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
