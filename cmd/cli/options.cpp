@@ -17,7 +17,7 @@ namespace {
 
 // What reads a value into `target` by a function that has nothing for what is none; `kind` is what it should be.
 template <typename T, typename Parse>
-auto reader(T& target, Parse parse, char const* kind, base::Advice const& hint)
+auto reader(T& target, Parse parse, char const* kind, char const* hint)
 {
     return [&target, parse, kind, hint](std::string const& option, std::string const& value) {
         auto const parsed = parse(value);

@@ -83,7 +83,7 @@ protected:
     struct Trouble {
         std::string_view said;
         base::ExitCode code;
-        base::Advice const& hint;
+        base::Advice hint;
     };
     /// The line that the tool wrote about itself, if there is one.
     static std::optional<base::Error> error_by(std::string const& node, base::Finished const& finished,

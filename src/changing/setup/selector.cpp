@@ -59,8 +59,8 @@ void check_identity(Identity const& id)
         : id.kind == Kind::exchange && is_of_broker(id) ? R"(Names that begin with "amq." are the broker's.)"
         : id.kind == Kind::global_parameter && is_own_parameter(first) && !first.starts_with("cluster_")
             ? "The broker sets it itself."
-            : nullptr;
-    if (hint != nullptr) {
+            : "";
+    if (!hint.empty()) {
         throw Error(ExitCode::usage, title_of(id) + ": cannot be set with this command", hint);
     }
 }
