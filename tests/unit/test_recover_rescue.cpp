@@ -104,6 +104,9 @@ TEST_CASE("nothing is forced before the question and the copy, and the result is
     CHECK_THAT(rescue_does<recover::Stuck>(facts, k_two_lost, tried).reason, Contains("a member on a lost node"));
     facts.census->groups = {group_on(GroupKind::quorum, {k_a})};
     rescue_does<recover::Done>(facts, k_two_lost, tried);
+    facts.census->groups.push_back(group_on(GroupKind::classic, {k_a}));
+    facts.census->groups.back().members.front().state = recover::Replica::State::stopped;
+    CHECK_THAT(rescue_does<recover::Stuck>(facts, k_two_lost, tried).remedy.text(), Contains("recover rabbit@a"));
 }
 
 TEST_CASE("a Raft group that only the node knows of is forced, or the rescue is not done", "[recover]")

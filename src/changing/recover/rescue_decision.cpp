@@ -321,7 +321,18 @@ Decision check_rescue(Facts const& survivors, RescueOptions const& options, Trie
     if (auto const step = declare_step(survivors, tried)) {
         return *step;
     }
-    return step_for_members(survivors, tried).value_or(Done{});
+    if (auto const decision = step_for_members(survivors, tried)) {
+        return *decision;
+    }
+    // A mirrored queue can stay stopped when its nodes boot together. A restart needs the other mirrors synchronised
+    // first.
+    if (auto const dead = survivors.census->where(std::mem_fn(&ReplicaGroup::is_dead)); !dead.empty()) {
+        auto const& node = dead.front()->members.front().node;
+        return wait_or_stuck(survivors, {node, "no process is running for " + label_of(*dead.front()),
+                                         "The lost nodes are given up. To start that queue: " +
+                                             base::command("rmqha failover recover {}", node)});
+    }
+    return Done{};
 }
 
 } // namespace
