@@ -89,7 +89,7 @@ bool is_hidden_mistake(Cluster const& cluster, Request const& request)
 /// A known limit: a rescue does not go on without a surviving replica that it cannot read.
 bool loses_sound_replica(Cluster const& cluster, Request const& request)
 {
-    return request.lost.size() > 0 &&
+    return (request.replace || request.lost.size() > 0) &&
            std::ranges::any_of(k_nodes, [&](unsigned i) { return i != 1 && cluster.hosts[i].files.is_damaged; });
 }
 
