@@ -23,8 +23,7 @@ TEST_CASE("a recovery synchronises short queues, waits for busy ones, and names 
     CHECK(std::holds_alternative<recover::Wait>(next()));
     queue.messages = recover::UnsyncedQueue::k_most_messages + 1;
     REQUIRE(std::holds_alternative<recover::Stuck>(next()));
-    CHECK_THAT(std::get<recover::Stuck>(next()).remedy.text(),
-               Catch::Contains("rmqha queue sync --vhost shop -- carts"));
+    CHECK_THAT(std::get<recover::Stuck>(next()).remedy.text(), Catch::Contains("rmqha queue sync --vhost shop carts"));
     queue.has_synced_mirror = true;
     CHECK(std::holds_alternative<recover::Done>(next()));
 }

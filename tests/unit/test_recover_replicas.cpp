@@ -141,7 +141,7 @@ TEST_CASE("a queue whose only replica has no leader is named with the way out", 
     facts.settled = true;
     facts.census->groups = {group_on(ReplicaGroup::Kind::quorum, {k_a})};
     facts.census->groups.front().members.front().state = Replica::State::follower;
-    CHECK_THAT(next_is<recover::Stuck>(facts).remedy.text(), Contains("rmqha queue delete --vhost / -- q"));
+    CHECK_THAT(next_is<recover::Stuck>(facts).remedy.text(), Contains("rmqha queue delete --vhost / q"));
 }
 
 TEST_CASE("with Khepri, empty nodes are not started when they were the majority", "[recover]")

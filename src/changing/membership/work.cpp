@@ -52,7 +52,7 @@ std::optional<procedure::Stuck> Joining::take(Step const& step)
         if (step.code != "join") {
             throw;
         }
-        throw base::Error(error.code(), error.what(), base::joined({undo(), error.hint()}, "\n"));
+        throw base::Error(error.code(), fmt::format("{}\n{}", error.what(), undo().text()), error.hint());
     }
 }
 
