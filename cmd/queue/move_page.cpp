@@ -97,7 +97,7 @@ base::Advice failure_hint(MoveReport const& report)
         sentences.push_back(std::move(remedy));
     }
     if (auto const& full = report.full_origins; !full.empty()) {
-        sentences.push_back(fmt::format(
+        sentences.emplace_back(fmt::format(
             R"({} "{}" {} at the length limit. Make room there or raise the limit, then run the same command again.)",
             full.size() == 1 ? "Queue" : "Queues", fmt::join(full, R"(", ")"),
             full.size() == 1 ? "refuses messages" : "refuse messages"));

@@ -59,9 +59,9 @@ WhyLines publisher_lines(QueuePath const& path)
     WhyLines lines{rate_text(published_rate(path.queue)) + " into this queue"};
     for (auto const* const channel : publishers_of(path)) {
         auto const dropped = channel->traffic.unroutable.rate;
-        lines.push_back(fmt::format("in this vhost: {} from {}{}", rate_text(channel->traffic.published.rate),
-                                    flow::connections_text({channel->connection}, path.facts),
-                                    dropped > 0 ? fmt::format(", {} unroutable", rate_text(dropped)) : ""));
+        lines.emplace_back(fmt::format("in this vhost: {} from {}{}", rate_text(channel->traffic.published.rate),
+                                       flow::connections_text({channel->connection}, path.facts),
+                                       dropped > 0 ? fmt::format(", {} unroutable", rate_text(dropped)) : ""));
     }
     return lines;
 }
@@ -71,10 +71,10 @@ WhyLines binding_lines(QueuePath const& path)
     WhyLines lines;
     for (auto const& binding : path.bindings) {
         auto const* const exchange = path.exchange(binding.source);
-        lines.push_back(fmt::format(R"(exchange "{}", key "{}"{})", binding.source, binding.routing_key,
-                                    exchange != nullptr ? fmt::format(": {}, gets {}", exchange->definition.type,
-                                                                      rate_text(exchange->received.rate))
-                                                        : ""));
+        lines.emplace_back(fmt::format(R"(exchange "{}", key "{}"{})", binding.source, binding.routing_key,
+                                       exchange != nullptr ? fmt::format(": {}, gets {}", exchange->definition.type,
+                                                                         rate_text(exchange->received.rate))
+                                                           : ""));
     }
     return lines.empty() ? WhyLines{"only the default exchange"} : lines;
 }
@@ -153,14 +153,14 @@ WhyLines consumer_lines(QueuePath const& path)
     WhyLines lines;
     for (auto const& consumer : path.facts.stream_consumers) {
         if (consumer.stream == queue.key) {
-            lines.push_back(fmt::format("{}: {} behind", flow::connections_text({consumer.connection}, path.facts),
-                                        base::counted(consumer.lag, "message")));
+            lines.emplace_back(fmt::format("{}: {} behind", flow::connections_text({consumer.connection}, path.facts),
+                                           base::counted(consumer.lag, "message")));
         }
     }
     for (auto const& consumer : queue.consumers) {
         if (std::ranges::count(path.facts.stream_consumers, consumer.connection, &flow::StreamConsumer::connection) ==
             0) {
-            lines.push_back(consumer_line(path, consumer));
+            lines.emplace_back(consumer_line(path, consumer));
         }
     }
     if (!queue.has_consumers && lines.empty()) {
@@ -182,12 +182,12 @@ WhyLines link_lines(QueuePath const& path)
 {
     WhyLines lines;
     for (auto const* const link : path.links()) {
-        lines.push_back(fmt::format("{}: {}, {} this queue", link_label(*link), link_state(*link),
-                                    link->source == path.queue.key ? "empties" : "feeds"));
+        lines.emplace_back(fmt::format("{}: {}, {} this queue", link_label(*link), link_state(*link),
+                                       link->source == path.queue.key ? "empties" : "feeds"));
     }
     for (auto const& gap : path.gaps) {
         if (gap.code == flow::k_link_down) {
-            lines.push_back(gap.evidence);
+            lines.emplace_back(gap.evidence);
         }
     }
     return lines.empty() ? WhyLines{"none"} : lines;
@@ -197,7 +197,7 @@ WhyLines log_lines(QueuePath const& path)
 {
     WhyLines lines;
     for (auto const& error : path.logs.errors) {
-        lines.push_back(text_of(error, path.logs.time));
+        lines.emplace_back(text_of(error, path.logs.time));
     }
     if (path.logs_gap) {
         lines.push_back("not read; for refused clients and closed channels: " + path.logs_gap->remedy);
@@ -225,7 +225,7 @@ std::string section(std::string_view heading, WhyLines lines, output::Layout lay
     constexpr std::size_t k_most_lines = 6;
     if (auto const all = lines.size(); all > k_most_lines) {
         lines.resize(k_most_lines - 1);
-        lines.push_back(fmt::format("… and {} more (--format json lists all)", all - lines.size()));
+        lines.emplace_back(fmt::format("… and {} more (--format json lists all)", all - lines.size()));
     }
     std::string text;
     for (auto const& line : lines) {

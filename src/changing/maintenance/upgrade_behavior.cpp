@@ -15,10 +15,10 @@ using release::Feature;
 using topology::QueueBehavior;
 
 struct QueueChange {
-    Feature feature;
-    char const* code;
-    bool (*meets)(PolicyQueue const&, QueueBehavior const&);
-    char const* effect; ///< follows "in VERSION, "
+    Feature feature{};
+    char const* code = nullptr;
+    bool (*meets)(PolicyQueue const&, QueueBehavior const&) = nullptr;
+    char const* effect = nullptr; ///< follows "in VERSION, "
     base::Advice remedy;
 };
 
