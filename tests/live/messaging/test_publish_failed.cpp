@@ -42,7 +42,7 @@ TEST_CASE("what a full queue refuses is kept, and arrives as it was when there i
     CHECK(answer.status == 3);
     CHECK(ledger_of(answer).at("confirmed") == 3);
     CHECK(ledger_of(answer).at("nacked") == 2);
-    CHECK_THAT(answer.errors, Contains("its queue is full") && Contains("--ndjson --file \"" + scene.failed + "\""));
+    CHECK_THAT(answer.errors, Contains("its queue is full") && Contains("--ndjson --file " + scene.failed));
     CHECK(scene.take_bodies(3) == Bodies{"1", "2", "3"});
 
     auto const kept = scene.envelopes();

@@ -22,7 +22,7 @@ def test_piped_input_that_is_not_published_can_be_sent_again(vhost):
     lines = "".join(f"{number}\n" for number in range(50))
     said = vhost.rmqha("publish -r jobs --lines --quiet", stdin=lines, exits=(1, 3, 65))
     fill(vhost, "jobs", 0)
-    vhost.rmqha("publish --ndjson --file", re.search('--file "(.*)"', said.err)[1])
+    vhost.cluster.program(re.search("again with: rmqha (publish .*)", said.err)[1])
     assert numbers_in(vhost, "jobs") == list(range(50))
     assert ".ndjson" not in vhost.rmqha("publish -r jobs --lines", stdin=lines)
 
