@@ -114,10 +114,11 @@ def test_a_replacement_keeps_the_bindings_or_does_not_begin(vhost):
     cannot_bind = vhost.login("management", {"configure": ".*", "write": ".*", "read": "^q"})
     assert "cannot restore" in cannot_bind(replace, "x-max-length=9", exits=3).flat
     assert "not replaced" in vhost.rmqha(replace, "type=quorum", "auto_delete=true", exits=3).flat
-    assert vhost.definitions() == before
+    wait_until("the lock has gone, and nothing else has changed", lambda: vhost.definitions() == before)
     vhost.rmqha(replace, "x-max-length=9")
     vhost.client.publish("amq.headers", "", b"3", {"headers": {"size": 1 << 40}})
-    assert list(vhost.queue_types()) == ["q"] and numbers_in(vhost, "q") == [3] and vhost.definitions() != before
+    wait_until("the lock has gone", lambda: list(vhost.queue_types()) == ["q"])
+    assert numbers_in(vhost, "q") == [3] and vhost.definitions() != before
 
 
 def test_a_shovel_into_a_deleted_queue(cluster, vhost):
