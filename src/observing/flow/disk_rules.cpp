@@ -43,9 +43,8 @@ std::optional<Problem> large_queue(DiskUse const& use, Facts const& /*facts*/)
     return Problem{.evidence =
                        fmt::format("it holds {} in {}, and {} is short of disk space", base::format_size(*use.bytes),
                                    base::counted(use.messages, "message"), use.node),
-                   .remedy = base::advice("consume its messages, or save them to another disk and purge it: {} --save "
-                                          "FILE",
-                                          queue_command("rmqha queue purge", use.queue))};
+                   .remedy = "consume its messages, or save them to another disk and purge it: " +
+                             queue_command("rmqha queue purge --save FILE", use.queue)};
 }
 
 /// The broker reports no bytes for streams, and never removes the last segment.
