@@ -16,6 +16,8 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <ranges>
+#include <set>
 
 namespace rmqha::recover {
 namespace {
@@ -115,17 +117,30 @@ Step renew_step(Groups const& queues, std::string const& node)
     return step;
 }
 
+/// The nodes whose stopped members did not start when they were restored.
+std::set<std::string> restored_in_vain(Census const& census, Tried const& tried)
+{
+    std::set<std::string> nodes;
+    for (auto const& group : census.groups) {
+        nodes.insert_range(group.members | std::views::transform(&Replica::node));
+    }
+    std::erase_if(nodes, [&](std::string const& node) {
+        auto const step = restore_step(census, node);
+        return !step || !tried.expectations.was_in_vain(*step);
+    });
+    return nodes;
+}
+
 /// The member that a quorum queue can go on from, if those that do not start keep it from having a majority: the
 /// leader, or the only one that runs. Else null.
-Replica const* last_working_member(ReplicaGroup const& group, Census const& census, Tried const& tried)
+Replica const* last_working_member(ReplicaGroup const& group, std::set<std::string> const& in_vain)
 {
     Replica const* best = nullptr;
     std::size_t running = 0;
     for (auto const& member : group.members) {
         if (member.state > ReplicaState::stopped) {
             best = ++running == 1 || member.state == ReplicaState::leader ? &member : best;
-        } else if (auto const step = restore_step(census, member.node);
-                   member.state == ReplicaState::unknown || !step || !tried.expectations.was_in_vain(*step)) {
+        } else if (member.state == ReplicaState::unknown || !in_vain.contains(member.node)) {
             return nullptr;
         }
     }
@@ -136,10 +151,11 @@ Replica const* last_working_member(ReplicaGroup const& group, Census const& cens
 /// Without a majority, the damaged replica cannot be removed by a vote, and may have messages that the others lack.
 std::optional<Step> forced_renew_step(Census const& census, std::string const& node, Tried const& tried)
 {
+    auto const in_vain = restored_in_vain(census, tried);
     auto const queues = groups_where(census, [&](ReplicaGroup const& group) {
         auto const* const member = group.on(node);
         return member != nullptr && member->state == ReplicaState::stopped &&
-               last_working_member(group, census, tried) != nullptr;
+               last_working_member(group, in_vain) != nullptr;
     });
     if (queues.empty()) {
         return std::nullopt;
@@ -150,7 +166,7 @@ std::optional<Step> forced_renew_step(Census const& census, std::string const& n
     step.loss = "any messages that only the damaged replicas have, of " + labels_of(queues);
     step.expects = {};
     for (auto const* const queue : queues) {
-        auto const& best = last_working_member(*queue, census, tried)->node;
+        auto const& best = last_working_member(*queue, in_vain)->node;
         auto survivors = nlohmann::json::array({best});
         for (auto const& member : queue->members) {
             if (member.node != best && member.state != ReplicaState::stopped) {
